@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import closing, suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -17,15 +18,17 @@ from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.locks import describe, is_dead, scope_lock
+from pyplay.ledger.locks import conflicting_locks, describe, locks_of_others, scope_lock
 from pyplay.ledger.model import SECRET_TEXT, LedgerEntry, Transaction
-from pyplay.ledger.readings import expected_state
+from pyplay.ledger.prefetch import GROUP_SIZE, Selection, prefetched
+from pyplay.ledger.readings import expected_state, manifest_digests
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.drift.command_paths import CommandPath
 from pyplay.planning.drift.comparing import compare, with_drift_accepted
 from pyplay.planning.drift.machine_state import MachineState
+from pyplay.planning.drift.reader_views import GroupRead
 from pyplay.planning.drift.state_reader import StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.done_commands import forget_command_path, record_command_paths, recorded_command_paths
@@ -104,23 +107,30 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     machines: dict[str, dict[str, Any]] = {}
     stacks = {name: set(ledger.scopes(name)) for name in ([stack] if stack else sorted(ledger.stacks()))}
 
-    def add_report(machine: str, answer: MachineState | DirectCallFailure) -> None:
-        files = project.secret_files
-        if isinstance(answer, MachineState) and answer.diffs:  # before accepting replaces the digests of the layouts
-            files.add_recorded(ledger, [machine])
-            for key, entry in ledger.find(answer.diffs).items():
-                if SECRET_TEXT not in entry.secret:
-                    files.add_public(answer.diffs[key].get("before", ""))
-        machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
-        files.add_old_secrets(ledger)
-        own_stacks = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
-        machines[machine]["stacks"] = sorted({*own_stacks, *(each.stack for each in command_paths[machine])})
+    unreported: dict[str, MachineState | DirectCallFailure] = {}
+
+    def add_reports() -> None:
+        states = [answer for answer in unreported.values() if isinstance(answer, MachineState)]
+        trees = ledger.find([key for state in states for key in state.trees]).values()
+        selection = Selection(scopes={scope for machine in unreported for scope in scopes[machine]})
+        view = prefetched(ledger, selection, blobs=ledger.blobs(manifest_digests(trees)))
+        _note_secret_files(project, ledger, states)  # before accepting replaces the digests of the layouts
+        for machine, answer in unreported.items():
+            machines[machine] = _machine_report(view, scopes[machine], answer, accepts=accepts)
+            own_stacks = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
+            machines[machine]["stacks"] = sorted({*own_stacks, *(each.stack for each in command_paths[machine])})
+        unreported.clear()
+
+    def add_answer(machine: str, answer: MachineState | DirectCallFailure) -> None:
+        unreported[machine] = answer
+        if accepts or len(unreported) >= GROUP_SIZE:  # after a write, a view would read all its scopes again
+            add_reports()
 
     with locks_of(project, ledger, "drift --accept") as locks:
         names = {scope_lock(scope) for machine_scopes in scopes.values() for scope in machine_scopes}
         if accepts:
             locks.take(names)
-        elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
+        elif busy := conflicting_locks(names, locks_of_others(ledger)):
             hint = "its changes may show up as drift"
             project.warn(Diagnostic("ledger-locked", describe(busy), help=hint, severity=Severity.WARNING))
         size = project.settings.max_diff_size if diffs else None
@@ -130,10 +140,11 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
             )
             for machine, own in scopes.items()
         }
-        answers = call_hosts(project, ledger, readers, on_answer=add_report, zygote=project.caller.zygote)
-        for machine, answer in answers.items():
-            if machine not in machines:
-                add_report(machine, answer)
+        group = GroupRead(ledger)
+        calls = {machine: partial(group.run, reader) for machine, reader in readers.items()}
+        answers = call_hosts(project, ledger, calls, on_answer=add_answer, zygote=project.caller.zygote)
+        unreported.update({machine: answer for machine, answer in answers.items() if machine not in machines})
+        add_reports()
     for owner, host in missing:
         report = machines.setdefault(host, _empty_report() | {"stacks": []})
         report["drifted"].append(_describe_missing_stack(owner, host))
@@ -148,6 +159,17 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     if not_in_inventory and not (is_related and all(project.inventory.parsed.values())):
         return _document(machines, not_in_inventory, accepted=accepts) | {"complete": False}
     return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)
+
+
+def _note_secret_files(project: Project, ledger: Ledger, states: Collection[MachineState]) -> None:
+    """Learn from the ledger what the diffs in `states` may show."""
+    files = project.secret_files
+    diffs = {key: diff for state in states for key, diff in state.diffs.items()}
+    files.add_recorded(ledger, [state.machine for state in states if state.diffs])
+    for key, entry in ledger.find(diffs).items():
+        if SECRET_TEXT not in entry.secret:
+            files.add_public(diffs[key].get("before", ""))
+    files.add_old_secrets(ledger)
 
 
 def read_after_removals(remover: Remover, stack: str) -> None:

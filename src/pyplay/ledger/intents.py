@@ -18,7 +18,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import INTENT, update
+from pyplay.ledger.documents import INTENT, MACHINE, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
@@ -79,26 +79,24 @@ def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], t
         transaction.remove.append(document)
 
 
-def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
-    """Write an intent for each change among `reports`, keeping any existing intents. Raises LedgerError."""
-    changing = admitted(ledger, (report for report in reports if report.resource.changes))
-
-    def build_transaction() -> Transaction:
-        transaction = Transaction(durable=True)
-        for scope in {report.key.scope for report in changing}:
-            document = ledger.document(INTENT, scope)
-            own = (report for report in changing if report.key.scope == scope)
-            new = [ledger.codec.change(intent_of(ledger, report, run, transaction)) for report in own]
-            older: list[Any] = document.body or []
-            if len(older) >= _PAGE_SIZE:
-                digest, page = ledger.codec.content(dumps(older).encode())
-                transaction.blobs[digest] = page
-                new[0][_EARLIER] = digest
-                older = []
-            transaction.put.append(replace(document, body=[*older, *new]))
-        return transaction
-
-    update(ledger, build_transaction)
+def adding(ledger: Ledger, reports: Sequence[Report], run: str) -> Transaction:
+    """Return the writes that add an intent for each of `reports`, which are changes. Existing intents are kept."""
+    machines = {report.claim.machine for report in reports}
+    transaction = Transaction(unchanged=[ledger.document(MACHINE, name) for name in machines], durable=True)
+    by_scope: dict[str, list[Report]] = {}
+    for report in admitted(ledger, reports):
+        by_scope.setdefault(report.key.scope, []).append(report)
+    for scope, own in by_scope.items():
+        document = ledger.document(INTENT, scope)
+        new = [ledger.codec.change(intent_of(ledger, report, run, transaction)) for report in own]
+        older: list[Any] = document.body or []
+        if len(older) >= _PAGE_SIZE:
+            digest, page = ledger.codec.content(dumps(older).encode())
+            transaction.blobs[digest] = page
+            new[0][_EARLIER] = digest
+            older = []
+        transaction.put.append(replace(document, body=[*older, *new]))
+    return transaction
 
 
 def notifying_claims(

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 LEASE = 120.0
 """The seconds after which an unresponsive controller's locks expire."""
 
+_RESOURCE = "resource "
 _POLL_SECONDS = 0.2
 _SUSPENDED_SECONDS = 1.0  # if the renewing thread misses its turns for this long, the process was suspended
 
@@ -33,6 +34,39 @@ _SUSPENDED_SECONDS = 1.0  # if the renewing thread misses its turns for this lon
 def scope_lock(scope: str) -> str:
     """Return the name of the lock for `scope`."""
     return f"host {scope}"
+
+
+def resource_lock(scope: str, digest: str) -> str:
+    """Return the name of the lock for one resource in `scope`, which is known by a `digest`."""
+    return f"{_RESOURCE}{digest} {scope_lock(scope)}"
+
+
+def conflicting_locks(names: Collection[str], held: Mapping[str, Holder]) -> dict[str, Holder]:
+    """Return those of the `held` locks that conflict with one of `names`.
+
+    A lock conflicts with itself and with the workspace's. The lock for a resource also conflicts with its scope's.
+    """
+    if WORKSPACE in names:
+        return dict(held)
+    wanted = {*names, WORKSPACE}
+    enclosing = set(map(_enclosing_lock, names))
+    return {
+        name: holder
+        for name, holder in held.items()
+        if name in wanted or name in enclosing or _enclosing_lock(name) in wanted
+    }
+
+
+def _enclosing_lock(name: str) -> str:
+    """For the lock of a resource, return that of its scope. Return any other `name` as it is."""
+    return name.removeprefix(_RESOURCE).partition(" ")[2] if name.startswith(_RESOURCE) else name
+
+
+def locks_of_others(ledger: Ledger) -> dict[str, Holder]:
+    """Return the locks of the other processes that may still be running. Raises LedgerError."""
+    locks = ledger.locks()
+    running = {holder for holder in set(locks.values()) if not (is_dead(holder) or is_this_process(holder))}
+    return {name: holder for name, holder in locks.items() if holder in running}
 
 
 def now() -> str:
@@ -160,9 +194,15 @@ class Locks:
 def describe(locks: Mapping[str, Holder]) -> str:
     """Describe the holder of the first of `locks`, and the other locks that it holds."""
     holder = locks[min(locks)]
-    names = ["the workspace" if name == WORKSPACE else name for name, other in locks.items() if other == holder]
+    names = {_shown_name(name) for name, other in locks.items() if other == holder}
     who = f"{holder.who} (process {holder.pid})"
-    return f"{who} has locked {abridged(names)} for `{holder.operation}` since {holder.since}"
+    return f"{who} has locked {abridged(list(names))} for `{holder.operation}` since {holder.since}"
+
+
+def _shown_name(name: str) -> str:
+    if name == WORKSPACE:
+        return "the workspace"
+    return f"resources on {_enclosing_lock(name)}" if name.startswith(_RESOURCE) else name
 
 
 def is_this_process(holder: Holder) -> bool:

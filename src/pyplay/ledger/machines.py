@@ -33,6 +33,7 @@ from pyplay.ledger.documents import INTENT, MACHINE, REBUILT, VOID
 from pyplay.ledger.errors import abridged
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import ACTION, Key, LedgerEntry, Transaction
+from pyplay.ledger.prefetch import with_documents
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -233,10 +234,11 @@ def recording_transaction(ledger: Ledger, machines: Mapping[str, Machine], *, re
     that machine again.
     """
     transaction = Transaction()
+    records = with_documents(ledger, MACHINE, machines)
     for scope, seen in machines.items():
         if "anchors" not in seen:  # from an older plan file
             continue
-        document = ledger.document(MACHINE, scope)
+        document = records.document(MACHINE, scope)
         if is_proven(document.body, seen):
             body = updated(document.body, seen)
         elif replaces and is_other_machine(document.body, seen):

@@ -382,6 +382,7 @@ class Transaction:
     Attributes:
         put: The entries and documents to store. Each carries the version that was read, to detect conflicts.
         remove: The entries and documents to delete. They are deleted before `put` is stored.
+        unchanged: Documents on which the writes rely. If one no longer has its version, that is a conflict, too.
         changes: The records to append to the history. Each belongs to the run that `record.entry.run` names.
         blobs: The results of `RowCodec.arguments` and `RowCodec.content`, by digest.
         removed_blobs: The digests of the blobs to delete. Nothing else may refer to them.
@@ -390,6 +391,7 @@ class Transaction:
 
     put: list[LedgerEntry | Document] = field(default_factory=list["LedgerEntry | Document"])
     remove: list[LedgerEntry | Document] = field(default_factory=list["LedgerEntry | Document"])
+    unchanged: list[Document] = field(default_factory=list["Document"])
     changes: list[ChangeRecord] = field(default_factory=list["ChangeRecord"])
     blobs: dict[str, bytes] = field(default_factory=dict[str, bytes])
     removed_blobs: list[str] = field(default_factory=list[str])

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 from pyplay.ledger.model import AS_RECORDED
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterable, Mapping
 
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.resources.model import Attributes
@@ -95,6 +95,11 @@ def manifest_of(entry: LedgerEntry, content: Callable[[str], bytes | None]) -> M
         return None
     stored = content(digest)
     return None if stored is None else json.loads(stored)
+
+
+def manifest_digests(entries: Iterable[LedgerEntry]) -> set[str]:
+    """Return the digests of the manifests of `entries`."""
+    return {Reading.of(entry).manifest for entry in entries if entry.reading != AS_RECORDED} - {""}
 
 
 def changed_files(manifest: Manifest, states: Mapping[str, FileState | None]) -> list[str]:

@@ -30,7 +30,7 @@ from pyplay.ledger.claims import (
     undo_data_without_drift,
 )
 from pyplay.ledger.codec import RowCodec, dumps
-from pyplay.ledger.documents import update
+from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.fired_triggers import FiredTriggers
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import (
@@ -43,6 +43,7 @@ from pyplay.ledger.model import (
     Ownership,
     Transaction,
 )
+from pyplay.ledger.prefetch import Selection, content_in, prefetched
 from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
@@ -122,25 +123,34 @@ class Writer:
         self._hidden: dict[str, set[Key]] = {}
         self._edits: defaultdict[Key, EditChain] = defaultdict(EditChain)  # by file
         self._created: set[Key] = set()  # the paths that this run has created, and the directories above them
+        self._undo_blobs: Mapping[str, bytes] = {}  # those that the current transaction may need
         self._order = 0
 
     def write(self, reports: Sequence[Report], texts: Mapping[str, bytes] | None = None) -> None:
         """Record `reports`, and the blobs with the `texts` of their files, in one transaction. Raises LedgerError."""
-
-        def build_transaction() -> Transaction:
-            transaction = self.transaction_for(reports)
-            transaction.blobs.update(texts or {})
-            return transaction
-
         if reports:
-            update(self._ledger, build_transaction)
+            update(self._ledger, lambda: self.transaction_for(reports, texts))
 
-    def transaction_for(self, reports: Sequence[Report]) -> Transaction:
-        """Return the writes that record `reports`. Those of a machine that the ledger does not know are left out."""
-        reports = admitted(self._ledger, reports)
-        stored = self._read(reports)
+    def selection_for(self, reports: Sequence[Report]) -> Selection:
+        """Return the rows that `transaction_for` reads."""
+        keys, scanned, _ = self._needed_entries(reports)
+        machines = {(MACHINE, report.claim.machine) for report in reports}
+        return Selection(scopes=scanned, keys=[key for key in keys if key.scope not in scanned], documents=machines)
+
+    def transaction_for(
+        self, reports: Sequence[Report], texts: Mapping[str, bytes] | None = None, view: Ledger | None = None
+    ) -> Transaction:
+        """Return the writes that record `reports`. Those of a machine that the ledger does not know are left out.
+
+        `texts` are further blobs. `view` is a `prefetched` ledger with at least the `selection_for` the reports.
+        """
+        view = view or prefetched(self._ledger, self.selection_for(reports))
+        reports = admitted(view, reports)
+        stored = self._read(view, reports)
         entries = dict(stored)
-        transaction = Transaction()
+        transaction = Transaction(blobs=dict(texts or {}))
+        needing_undo_data = (report.key for report in reports if report.resource.changes or report.claim.limited_user)
+        self._undo_blobs = view.blobs({stored[key].kept for key in needing_undo_data if key in stored} - {""})
         # A loop that edits one file gives it thousands of claims. To keep each report fast, such an entry has only a
         # summary of its claims in the loop below, and an index has the real ones.
         indexes: dict[Key, ClaimIndex] = {}
@@ -181,31 +191,30 @@ class Writer:
         entry = LedgerEntry(key=report.key, attributes=attributes, needs=needs, claims=(report.claim,), run=self._run)
         return ChangeRecord(change=Change.NONE, entry=entry)
 
-    def _read(self, reports: Sequence[Report]) -> dict[Key, LedgerEntry]:
-        """Read the entries that `reports` may change. The result may include other entries, too."""
+    def _needed_entries(self, reports: Sequence[Report]) -> tuple[set[Key], set[str], set[str]]:
+        """Return the keys that `reports` may change, the scopes to read in full, and those that lose a directory."""
         keys: set[Key] = set()
-        secret_keys: set[Key] = set()
         for report in reports:
             keys.update((report.key, *_predecessors(report)))
             if file := file_of(report):
                 keys.add(file)
-            if IDENTITY in report.resource.secret or SELECTOR in report.resource.secret:
-                secret_keys.add(report.key)
         # `Ledger.find` cannot look up secret identities, so their scopes are read in full. A scope is also read in
         # full the first time, to learn which of its keys are secret.
-        scopes_to_scan = {
-            key.scope
-            for key in keys
-            if key in secret_keys or key.scope not in self._hidden or key in self._hidden[key.scope]
-        }
+        scanned = {key.scope for key in keys if key.scope not in self._hidden or key in self._hidden[key.scope]}
+        scanned.update(key.scope for key in _secret_keys(reports))
         # The removal of a directory may change any entry of its scope.
         with_removed_directory = {report.key.scope for report in reports if _removes_directory(report.resource)}
-        stored = self._ledger.find([key for key in keys if key.scope not in scopes_to_scan])
-        for scope in scopes_to_scan | with_removed_directory:
-            entries = self._ledger.entries(scope)
+        return keys, scanned | with_removed_directory, with_removed_directory
+
+    def _read(self, view: Ledger, reports: Sequence[Report]) -> dict[Key, LedgerEntry]:
+        """Read the entries that `reports` may change. The result may include other entries, too."""
+        keys, scanned, with_removed_directory = self._needed_entries(reports)
+        stored = view.find([key for key in keys if key.scope not in scanned])
+        for scope in scanned:
+            entries = view.entries(scope)
             self._hidden[scope] = {key for key, entry in entries.items() if entry.alias}
             stored |= {key: entry for key, entry in entries.items() if key in keys or scope in with_removed_directory}
-        for key in secret_keys:
+        for key in _secret_keys(reports):
             self._hidden[key.scope].add(key)
         return stored
 
@@ -329,7 +338,9 @@ class Writer:
         """Return the undo data with this `digest`, which may still be unwritten. It is empty if it is unreadable."""
         if digest in transaction.blobs:
             return json.loads(self._ledger.codec.read_content(transaction.blobs[digest]) or "{}")
-        stored = self._ledger.content(digest) if digest else None
+        if not digest:
+            return {}
+        stored = content_in(self._undo_blobs.get(digest) or self._ledger.blob(digest), self._ledger.codec)
         if not stored:
             return {}
         return with_references(self._ledger.codec, json.loads(stored), transaction)
@@ -396,6 +407,10 @@ def _has_new_attributes(previous: LedgerEntry | None, entry: LedgerEntry) -> boo
     old = {**(previous.attributes or {}), "content": None}
     new = {**(entry.attributes or {}), "content": None}
     return old != new
+
+
+def _secret_keys(reports: Sequence[Report]) -> list[Key]:
+    return [report.key for report in reports if not {IDENTITY, SELECTOR}.isdisjoint(report.resource.secret)]
 
 
 def _predecessors(report: Report) -> list[Key]:

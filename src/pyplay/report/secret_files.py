@@ -64,14 +64,20 @@ class SecretFiles:
 
     def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
-        from pyplay.ledger.secret_runs import content_claims, unread_files  # noqa: PLC0415  # only beside a ledger
+        from pyplay.ledger.documents import SECRET_RUNS  # noqa: PLC0415  # only beside a ledger
+        from pyplay.ledger.prefetch import arguments_in, each_scope  # noqa: PLC0415
+        from pyplay.ledger.secret_runs import content_claims, unread_files  # noqa: PLC0415
 
-        for scope in set(scopes) - self.scopes_read:
+        new_scopes = set(scopes) - self.scopes_read
+        # Tasks may name a file by another path than its entry. By the digest of their arguments, which are read last:
+        unread_calls: dict[str, object] = {}  # the digest of what pyplay wrote
+        secret_calls: set[str] = set()
+        for scope, view in each_scope(ledger, new_scopes, kinds=[SECRET_RUNS]):
             self.add_old_secrets(ledger)
-            entries = ledger.entries(scope).values()
-            for entry in unread_files(ledger, scope, entries):
-                paths = entry.key.identity, path_in(ledger.arguments(content_claims(entry)[-1].arguments) or {})
-                self._unread |= dict.fromkeys(filter(None, paths), (entry.attributes or {}).get("content"))
+            entries = view.entries(scope).values()
+            for entry in unread_files(view, scope, entries):
+                written = (entry.attributes or {}).get("content")
+                self._unread[entry.key.identity] = unread_calls[content_claims(entry)[-1].arguments] = written
             for entry in entries:
                 for name, value in (entry.attributes or {}).items():
                     if name in entry.secret and name not in DIGESTS:
@@ -81,12 +87,18 @@ class SecretFiles:
                     continue
                 self.add([entry.key.id.file])
                 for claim in entry.claims:
-                    self.add([path_in(ledger.arguments(claim.arguments) or {})])
+                    secret_calls.add(claim.arguments)
                     if not entry.key.identity.startswith("/"):
                         self.add([claim.action])
                 if entry.key.kind == "path" and isinstance(digest := (entry.attributes or {}).get("content"), str):
                     self._layouts[digest] = entry.layout
-            self.scopes_read.add(scope)
+        for digest, blob in ledger.blobs({*unread_calls, *secret_calls}).items():
+            path = path_in(arguments_in(blob, ledger.codec) or {})
+            if path and digest in unread_calls:
+                self._unread[path] = unread_calls[digest]
+            if digest in secret_calls:
+                self.add([path])
+        self.scopes_read |= new_scopes
 
     def add_public(self, text: str) -> None:
         """Note that pyplay has rendered `text` without a secret, so its lines may be shown beside hidden ones."""

@@ -6,10 +6,10 @@ import os
 import time
 from abc import ABC, abstractmethod
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from pyplay.base.fork_safety import ForkSafeLock
-from pyplay.ledger.errors import DroppedError, LedgerError
+from pyplay.ledger.errors import ConflictError, DroppedError, LedgerError
 from pyplay.ledger.store.schema import prepare
 
 if TYPE_CHECKING:
@@ -18,6 +18,37 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 PATIENCE = 30.0
 """The seconds for which a connection that the server has ended is tried again, as during a restart or a failover."""
+FULL_DISK = "the disk that holds the ledger is full; free some space on it, and run the command again"
+
+ROWS = "{rows}"
+"""Marks where a statement takes its rows, as in `VALUES {rows}` or `(kind, name) IN {rows}`. No `?` may follow it."""
+
+Row = tuple[Any, ...]
+
+
+class Statement(NamedTuple):
+    """One of several statements that are sent together.
+
+    Attributes:
+        text: The SQL. If it has the marker `ROWS` and there are no `rows`, the statement is omitted.
+        count: How many rows it must alter or select. Any other number is a conflict.
+    """
+
+    text: str
+    parameters: Sequence[Any] = ()
+    rows: Sequence[Sequence[Any]] = ()
+    count: int | None = None
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether it takes rows, and has none."""
+        return ROWS in self.text and not self.rows
+
+
+def conflict() -> ConflictError:
+    """Return the error for a statement that did not have its `count`."""
+    message = "another process changed the ledger in the meantime; nothing was written"
+    return ConflictError.of("ledger-conflict", message, help="run the command again")
 
 
 class Database(ABC):
@@ -31,7 +62,7 @@ class Database(ABC):
     def __init__(self, location: str) -> None:
         self.location = location
         self._connection: Any = None
-        self._is_busy = False  # in a transaction, or in `_repeating`
+        self._is_busy = False  # in a transaction, or in `repeating`
         self._mutex = ForkSafeLock()
         release = self._mutex.release
         os.register_at_fork(before=self._before_fork, after_in_parent=release, after_in_child=release)
@@ -48,39 +79,42 @@ class Database(ABC):
         """Whether the database may exist. Queries check this first, so that reading never creates a file."""
         return True
 
-    def query(self, statement: str, *parameters: Any) -> list[tuple[Any, ...]]:
+    def query(self, statement: str, *parameters: Any) -> list[Row]:
         """Return the rows that a statement selects."""
-        if self._connection is None and not self.exists():
-            return []
+        return self.select([Statement(statement, parameters)])[0]
 
-        def select() -> list[tuple[Any, ...]]:
-            with self._connected() as connection:
-                return connection.execute(self._adapt(statement), parameters).fetchall()
+    def select(self, statements: Sequence[Statement]) -> list[list[Row]]:
+        """Return the rows that each of `statements` selects, in one round trip."""
+        needed = [statement for statement in statements if not statement.is_empty]
+        if not needed or (self._connection is None and not self.exists()):
+            return [[] for _ in statements]
+        results = iter(self.repeating(lambda: self._select(needed)))
+        return [[] if statement.is_empty else next(results) for statement in statements]
 
-        return self._repeating(select)
+    def write(self, workspace: str, statements: Sequence[Statement], *, durable: bool = False) -> None:
+        """Run `statements` as one transaction, in one round trip. It takes effect once, even if the connection drops.
+
+        Raises ConflictError, and writes nothing, if one of them does not have its `count`.
+        """
+        self._write(workspace, [statement for statement in statements if not statement.is_empty], durable=durable)
+
+    def run(self, statements: Sequence[Statement]) -> None:
+        """Like `write`, within a `transaction`."""
+        self._run([statement for statement in statements if not statement.is_empty])
 
     def execute(self, statement: str, *parameters: Any) -> int:
         """Run a statement; return how many rows it altered."""
         with self._connected() as connection:
             return connection.execute(self._adapt(statement), parameters).rowcount
 
-    def execute_many(self, statement: str, rows: Sequence[Sequence[Any]]) -> int:
-        """Run a statement for each of `rows`; return how many rows were altered in all."""
-        if not rows:
-            return 0
-        with self._connected() as connection:
-            cursor = connection.cursor()
-            cursor.executemany(self._adapt(statement), rows)
-            return cursor.rowcount
-
     @contextmanager
-    def transaction(self, *, durable: bool = False) -> Generator[None]:
-        """Run the block as one transaction, excluding other writers."""
+    def transaction(self, workspace: str | None = None, *, durable: bool = False) -> Generator[None]:
+        """Run the block as one transaction. It excludes the other writers of `workspace`, or with None all writers."""
         with self._connected() as connection:
             was_busy = self._is_busy
             self._is_busy = True
             try:
-                for statement in self._begin(durable=durable):
+                for statement in self._begin(workspace, durable=durable):
                     connection.execute(statement)
                 yield
             except BaseException:
@@ -91,25 +125,7 @@ class Database(ABC):
                 self._is_busy = was_busy
             connection.commit()
 
-    def write(self, work: Callable[[], T], *, durable: bool = False) -> T:
-        """Run `work` as one transaction, and return its result. It takes effect once, even if the connection drops."""
-        last_attempt: tuple[int | None, T] | None = None  # the transaction id and result, if it got as far as COMMIT
-
-        def attempt() -> T:
-            nonlocal last_attempt
-            with self.transaction(durable=durable):
-                # The answer to COMMIT may have been lost. This waited for the writers' lock, so that outcome is final.
-                if last_attempt is not None:
-                    transaction_id, result = last_attempt
-                    if self._has_committed(transaction_id):
-                        return result
-                result = work()
-                last_attempt = self._transaction_id(), result
-                return result
-
-        return self._repeating(attempt)
-
-    def _repeating(self, work: Callable[[], T]) -> T:
+    def repeating(self, work: Callable[[], T]) -> T:
         """Call `work`, and call it again on a new connection if this one drops. Within a transaction, call it once."""
         with self._mutex:
             if self._is_busy:
@@ -166,11 +182,14 @@ class Database(ABC):
     def _open(self) -> Any:
         self._connection = self._connect()
         try:
-            prepare(self)
+            self._prepare()
         except LedgerError:
             self.close()
             raise
         return self._connection
+
+    def _prepare(self) -> None:
+        prepare(self)
 
     def _hint(self, error: Exception) -> str:
         del error
@@ -178,14 +197,6 @@ class Database(ABC):
             "check the setting `ledger_url`; if the ledger is damaged, move it away and restore a backup "
             "with `pyplay ledger push FILE`"
         )
-
-    def _transaction_id(self) -> int | None:
-        """Return what `_has_committed` needs to know the current transaction. Only a server's connection can drop."""
-        return None
-
-    def _has_committed(self, transaction_id: int | None) -> bool:
-        del transaction_id
-        return False
 
     def _adapt(self, statement: str) -> str:
         return statement
@@ -199,5 +210,17 @@ class Database(ABC):
         """Return a DB-API connection in autocommit mode."""
 
     @abstractmethod
-    def _begin(self, *, durable: bool) -> Iterable[str]:
-        """Return the statements that begin a transaction."""
+    def _begin(self, workspace: str | None, *, durable: bool) -> Iterable[str]:
+        """Return the statements that begin a `transaction`."""
+
+    @abstractmethod
+    def _select(self, statements: Sequence[Statement]) -> list[list[Row]]:
+        """See `select`. No statement is empty."""
+
+    @abstractmethod
+    def _write(self, workspace: str, statements: Sequence[Statement], *, durable: bool) -> None:
+        """See `write`. No statement is empty."""
+
+    @abstractmethod
+    def _run(self, statements: Sequence[Statement]) -> None:
+        """See `run`. No statement is empty."""

@@ -16,7 +16,8 @@ from typing import IO, TYPE_CHECKING, Any
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key
-from pyplay.ledger.store.schema import raise_version
+from pyplay.ledger.store.database import ROWS, Statement
+from pyplay.ledger.store.statements import RAISE_VERSION
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -38,7 +39,7 @@ _ROWS_PER_INSERT = 500
 def pull(ledger: Ledger, file: IO[str]) -> None:
     """Write a consistent dump of the workspace. Raises LedgerError."""
     count = 0
-    with ledger.database.transaction():
+    with ledger.database.transaction(ledger.workspace):
         file.write(dumps({"pyplay_ledger": FORMAT, "lineage": ledger.lineage(), "serial": ledger.serial()}) + "\n")
         for table, columns in _TABLES.items():
             for row in _rows(ledger, table):
@@ -84,9 +85,9 @@ def push(ledger: Ledger, lines: Iterable[bytes | str], *, force: bool = False) -
     rows = map(json.loads, lines)
     try:
         header = next(rows)
-        with database.transaction(durable=True):
+        with database.transaction(ledger.workspace, durable=True):
             _check_header(ledger, header, force=force)
-            raise_version(database)
+            database.run(RAISE_VERSION)
             serial = max(header["serial"], ledger.serial() + 1)
             for table in (*_TABLES, "workspaces"):
                 database.execute(f"DELETE FROM pyplay_{table} WHERE workspace = ?", ledger.workspace)
@@ -130,5 +131,5 @@ def _insert(ledger: Ledger, table: str, rows: Iterator[Any]) -> None:
     columns = _TABLES[table]
     while chunk := list(islice(rows, _ROWS_PER_INSERT)):
         values = [(ledger.workspace, *(_from_json(name, row[name]) for name in columns)) for row in chunk]
-        statement = f"INSERT INTO pyplay_{table} (workspace, {', '.join(columns)}) VALUES (?{', ?' * len(columns)})"
-        ledger.database.execute_many(statement, values)
+        statement = f"INSERT INTO pyplay_{table} (workspace, {', '.join(columns)}) VALUES {ROWS}"
+        ledger.database.run([Statement(statement, rows=values)])

@@ -16,6 +16,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_proven, merged, renamed
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
+from pyplay.ledger.prefetch import Fetched, Selection
 from pyplay.ledger.projects import move_projects
 from pyplay.ledger.store.sql import Ledger
 
@@ -63,6 +64,10 @@ class MovedLedger(Ledger):
         """Return the scopes under their new names."""
         scopes = (scope for name in self._stored_names(stack or "", "stack") for scope in self._stored.scopes(name))
         return sorted({apply_moves(scope, "host", self._moves) for scope in scopes})
+
+    def with_claims_of_others(self, scopes: Collection[str]) -> set[str]:
+        """See `Ledger`."""
+        return self._stored.with_claims_of_others(scopes) if self._moves_stored else set(scopes)
 
     def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope, including those that move into it."""
@@ -124,6 +129,10 @@ class MovedLedger(Ledger):
             return documents
         names = {apply_moves(item.name, "host", self._moves) for item in documents}
         return [self.document(kind, name) for name in sorted(names)]
+
+    def fetch(self, selection: Selection) -> Fetched:
+        """See `Ledger`. Until the moves are stored, nothing is fetched, so each read goes through this view."""
+        return self._stored.fetch(selection) if self._moves_stored else Fetched({}, {}, {})
 
     def write(self, transaction: Transaction) -> None:
         """Make the moves, then write `transaction`."""

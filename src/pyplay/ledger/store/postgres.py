@@ -1,22 +1,35 @@
-"""The shared ledger: tables in a PostgreSQL database. Needs the extra `postgres`."""
+"""The shared ledger: tables in a PostgreSQL database. Needs the extra `postgres`.
+
+The server may be far away, so a whole transaction is sent as one message, from BEGIN to COMMIT. The server starts only
+when all of it has arrived. So no lock is held while data travels, and a controller that dies cannot block the others.
+That is why psycopg binds the parameters in the client: in its pipeline mode, the server starts on the first statement.
+"""
 
 from __future__ import annotations
 
 import os
 import re
+import zlib
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
 
 from pyplay.base.addresses import shown_address
-from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.store.database import Database
+from pyplay.ledger.errors import ConflictError, DroppedError, LedgerError
+from pyplay.ledger.store.database import FULL_DISK, ROWS, Database, Row, Statement, conflict
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
-_WRITER_LOCK = int.from_bytes(b"pyplay")  # the advisory lock that makes writers take turns, as they do in SQLite
+# Migrations, and all writers of releases before 0.9, hold this advisory lock exclusively. Other writers share it.
+_DATABASE_LOCK = int.from_bytes(b"pyplay")
+_WORKSPACE_LOCKS = int.from_bytes(b"play")  # the first half of the key of a workspace's advisory lock
+_RECEIPT_SECONDS = 3600
+_EXPIRED_RECEIPTS = """
+    DELETE FROM pyplay_holders WHERE id IN (SELECT id FROM pyplay_holders
+    WHERE left(id, 8) = 'receipt ' AND expires < extract(epoch FROM clock_timestamp()) FOR UPDATE SKIP LOCKED)"""
 # Keepalives notice a dead server only while nothing is being sent. After a write, only `tcp_user_timeout` does.
 _LIVENESS = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 3, "tcp_user_timeout": 60_000}
 STANDBY = "the server is a standby or read-only, as after a failover; name the primary in the URL, or list both hosts"
@@ -63,7 +76,17 @@ class Postgres(Database):
     BYTES = "BYTEA"
     CLUSTERED = ""
     ERRORS = (psycopg.Error,)
-    _prefix = ""  # the quoted schema of the tables, with its dot
+
+    def __init__(self, location: str, prefix: str | None = None) -> None:
+        """`prefix` is the quoted schema of the tables, with its dot, if they are known to be ready."""
+        super().__init__(location)
+        self._prefix = prefix or ""
+        self._is_prepared = prefix is not None
+        self._token = os.urandom(8).hex()
+        self._writes = 0
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _received, (self.location, self._prefix if self._is_prepared else None)
 
     @property
     def shown(self) -> str:
@@ -77,7 +100,12 @@ class Postgres(Database):
             hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
             raise LedgerError.of("ledger", "the setting `ledger_url` is not a valid URL", help=hint) from None
         # No prepared statements and no session state: a pooler may give each transaction another server connection.
-        return psycopg.connect(autocommit=True, prepare_threshold=None, **options)
+        return psycopg.connect(autocommit=True, prepare_threshold=None, cursor_factory=psycopg.ClientCursor, **options)
+
+    def _prepare(self) -> None:
+        if not self._is_prepared:  # each write checks the schema's version again
+            super()._prepare()
+            self._is_prepared = True
 
     def has_schema(self) -> bool:
         """Whether the ledger's tables exist. This also finds their schema, which all roles must agree on."""
@@ -105,20 +133,116 @@ class Postgres(Database):
             return f"grant this role the use of the schema and of its pyplay_* tables; or {_OWN_SCHEMA}"
         if is_from_standby(error):
             return STANDBY
+        if isinstance(error, psycopg.errors.DiskFull):
+            return FULL_DISK
         if isinstance(error, psycopg.OperationalError):
             return "check the setting `ledger_url`, and that the server is running"
         return super()._hint(error)
 
-    def _transaction_id(self) -> int | None:
-        return self.query("SELECT txid_current_if_assigned()")[0][0]
-
-    def _has_committed(self, transaction_id: int | None) -> bool:
-        return self.query("SELECT txid_status(?)", transaction_id) == [("committed",)]
-
-    def _begin(self, *, durable: bool) -> Iterable[str]:
+    def _begin(self, workspace: str | None, *, durable: bool) -> Iterable[str]:
         del durable  # every commit is durable
         timeout = "SET LOCAL idle_in_transaction_session_timeout = '60s'"  # a dead controller must not block others
-        return (f"BEGIN ISOLATION LEVEL READ COMMITTED; {timeout}; SELECT pg_advisory_xact_lock({_WRITER_LOCK})",)
+        return (f"{_locking_begin(workspace)}; {timeout}",)
+
+    def _select(self, statements: Sequence[Statement]) -> list[list[Row]]:
+        with self._connected() as connection:
+            cursor = connection.execute(self._script(connection, statements))
+            results = [cursor.fetchall()]
+            while cursor.nextset():
+                results.append(cursor.fetchall())
+            return results
+
+    def _run(self, statements: Sequence[Statement]) -> None:
+        with self._connected() as connection:
+            try:
+                connection.execute(self._script(connection, statements))
+            except psycopg.errors.InvalidTextRepresentation:  # see `_with_count_check`
+                raise conflict() from None
+
+    def _write(self, workspace: str, statements: Sequence[Statement], *, durable: bool) -> None:
+        """Write `statements` together with a receipt, which shows after a lost answer whether they were committed.
+
+        The receipt is this process's row among the holders. It has no locks, and counts the writes.
+        """
+        del durable  # every commit is durable
+        was_dropped = False
+
+        def attempt() -> None:
+            nonlocal was_dropped
+            try:
+                self._run([Statement(_locking_begin(workspace)), *receipt, *statements, Statement("COMMIT")])
+            except DroppedError:
+                was_dropped = True
+                raise
+            except BaseException as error:
+                self._roll_back()
+                stored = "SELECT body FROM pyplay_holders WHERE id = ?"
+                if not (was_dropped and isinstance(error, ConflictError) and self.query(stored, name) == [(number,)]):
+                    raise
+
+        with self._mutex:
+            self._writes += 1
+            name = f"receipt {self._token} {os.getpid()}"  # a forked child has the same token
+            number = str(self._writes)
+            receipt = [
+                Statement(
+                    f"INSERT INTO pyplay_holders AS stored VALUES (?, {self.NOW} + {_RECEIPT_SECONDS}, ?) "  # noqa: S608
+                    "ON CONFLICT (id) DO UPDATE SET expires = excluded.expires, body = excluded.body "
+                    "WHERE stored.body::bigint < excluded.body::bigint",
+                    (name, number),
+                    count=1,
+                )
+            ]
+            if self._writes == 1:
+                receipt.append(Statement(_EXPIRED_RECEIPTS))
+            self.repeating(attempt)
+
+    def _roll_back(self) -> None:
+        if self._connection is not None:
+            with self._connected() as connection:
+                connection.rollback()
+
+    def _script(self, connection: Any, statements: Sequence[Statement]) -> str:
+        """Return `statements` as one text, with their parameters."""
+        cursor = connection.cursor()
+        texts: list[str] = []
+        for statement in statements:
+            text = _with_count_check(statement)
+            parameters = list(statement.parameters)
+            if statement.rows:
+                rows = ", ".join([f"({', '.join('?' * len(statement.rows[0]))})"] * len(statement.rows))
+                text = text.replace(f"IN {ROWS}", f"IN (VALUES {ROWS})").replace(ROWS, rows)
+                parameters += (value for row in statement.rows for value in row)
+            texts.append(cursor.mogrify(self._adapt(text), parameters))
+        return "; ".join(texts)
+
+
+@cache
+def _received(location: str, prefix: str | None) -> Postgres:
+    """Return an unpickled database. A worker may get one for each host, and these share a connection."""
+    return Postgres(location, prefix)
+
+
+def _locking_begin(workspace: str | None) -> str:
+    """Return the SQL that begins a transaction, and waits for the other writers of `workspace`, or of all."""
+    if workspace is None:
+        locks = f"pg_advisory_xact_lock({_DATABASE_LOCK})"
+    else:
+        number = zlib.crc32(workspace.encode()) >> 1
+        locks = f"pg_advisory_xact_lock_shared({_DATABASE_LOCK}), pg_advisory_xact_lock({_WORKSPACE_LOCKS}, {number})"
+    return f"BEGIN ISOLATION LEVEL READ COMMITTED; SELECT {locks}"
+
+
+def _with_count_check(statement: Statement) -> str:
+    """Return the text of `statement`, made to fail unless it has its `count`. The server then skips the COMMIT.
+
+    Plain SQL raises an error only through a value, here a text that is no number. The server's log shows that text.
+    """
+    if statement.count is None:
+        return statement.text
+    counted = statement.text if statement.text.startswith("SELECT") else f"{statement.text} RETURNING 1"
+    failure = "CAST('pyplay: harmless write conflict, rows: ' || count(*) AS integer)"
+    return f"WITH counted AS ({counted}) SELECT {failure} FROM counted HAVING count(*) <> {statement.count}"  # noqa: S608
 
 
 def _prefix_of(schema: str) -> str:

@@ -54,10 +54,9 @@ def prepare(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> 
         database.execute("UPDATE pyplay_schema SET version = ?", max(version, readable))
 
 
-def raise_version(database: Any) -> None:
-    """Mark `database` as holding this release's rows, in the transaction that writes some. Raises LedgerError."""
-    if _version(database, MIGRATIONS) < len(MIGRATIONS):
-        database.execute("UPDATE pyplay_schema SET version = ?", len(MIGRATIONS))
+def check_version(database: Any) -> None:
+    """Raise LedgerError if the schema of `database` is too new."""
+    _version(database, MIGRATIONS)
 
 
 def is_current(database: Any) -> bool:

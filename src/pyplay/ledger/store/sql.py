@@ -9,44 +9,44 @@ The locks that keep two applies off one machine are another matter. Their rows a
 # ruff: noqa: S608  # only constants are formatted into statements
 from __future__ import annotations
 
-import hashlib
 import json
-import os
+from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import asdict
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError
-from pyplay.ledger.model import WATCHES, WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
-from pyplay.ledger.store.schema import raise_version
+from pyplay.ledger.locks import conflicting_locks
+from pyplay.ledger.model import WATCHES, ChangeRecord, Document, Holder, Key, LedgerEntry
+from pyplay.ledger.prefetch import Entries, Fetched, Selection, arguments_in, content_in
+from pyplay.ledger.store.database import ROWS, Row, Statement
+from pyplay.ledger.store.schema import check_version
 from pyplay.ledger.store.sqlite import Sqlite
+from pyplay.ledger.store.statements import indexable, statements_for
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
+    from collections.abc import Collection, Iterator, Sequence
 
     from pyplay.ledger.key import LedgerKey
     from pyplay.ledger.model import Transaction
     from pyplay.ledger.store.database import Database
 
-_MAX_NAME_LENGTH = 400  # characters; PostgreSQL cannot index much more
-_MAX_PARAMETERS = 900  # per statement; old versions of SQLite allow 999
-_COLUMNS = "scope, kind, name, version, body"
-
-
-class _Table(NamedTuple):
-    insert: str
-    delete: str
-
-
-_ENTRIES = _Table(
-    "INSERT INTO pyplay_entries VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-    "DELETE FROM pyplay_entries WHERE workspace = ? AND scope = ? AND kind = ? AND name = ? AND version = ?",
-)
-_DOCUMENTS = _Table(
-    "INSERT INTO pyplay_documents VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-    "DELETE FROM pyplay_documents WHERE workspace = ? AND kind = ? AND name = ? AND version = ?",
+_ENTRIES = "SELECT scope, kind, name, version, body FROM pyplay_entries"
+_FILTERS = {  # these search the stored JSON text, so that most entries need not be decoded
+    Entries.ALL: ("1 = 1", ()),
+    # Its only claim is not implied, or it has several.
+    Entries.NAMED: ("(body NOT LIKE ? OR body LIKE ?)", ('%"implied":true%', "%},{%")),
+    # Encryption may hide the rule.
+    Entries.TAINTED_OR_PROTECTED: (
+        "(body LIKE ? OR body LIKE ? OR body LIKE ?)",
+        ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%'),
+    ),
+}
+_DELETE_ABANDONED_LOCKS = (
+    "DELETE FROM pyplay_locks WHERE workspace = ? AND holder NOT IN (SELECT id FROM pyplay_holders)"
 )
 
 
@@ -82,46 +82,49 @@ class Ledger:
         used = "(SELECT 1 FROM pyplay_entries e WHERE e.workspace = s.workspace AND e.scope = s.scope LIMIT 1) = 1"
         return sorted(scope for (scope,) in self._select("scope", "stacks s", f"AND stack = ? AND {used}", stack or ""))
 
+    def with_claims_of_others(self, scopes: Collection[str]) -> set[str]:
+        """Return those of `scopes` in which a host of another name has or had a claim, and perhaps some others.
+
+        The database searches the stored JSON text, so no entry is sent or decoded.
+        """
+        without_own_host = """replace(body, '"host":"' || scope || '"', '')"""
+        statement = f"SELECT DISTINCT scope FROM pyplay_entries WHERE {without_own_host} LIKE ?"
+        rows = [(self.workspace, scope) for scope in scopes]
+        [found] = self.database.select(
+            [Statement(f"{statement} AND (workspace, scope) IN {ROWS}", ['%"host":%'], rows)]
+        )
+        return {scope for (scope,) in found}
+
     def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return all entries of a scope."""
-        return dict(_decode_latest(self.codec, tuple(self._select(_COLUMNS, "entries", "AND scope = ?", scope))))
+        return self._entries(scope, Entries.ALL)
 
     def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope that a task names, and perhaps some others.
 
         This does not decode those whose only claim is implied, such as an archive's thousands of files.
         """
-        has_implied_claim = '%"implied":true%'
-        has_several_claims = "%},{%"
-        condition = "AND scope = ? AND (body NOT LIKE ? OR body LIKE ?)"
-        rows = self._select(_COLUMNS, "entries", condition, scope, has_implied_claim, has_several_claims)
-        return dict(_decode_latest(self.codec, tuple(rows)))
+        return self._entries(scope, Entries.NAMED)
 
     def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
-        """Return the entries of a scope that have `prevent_destroy` or are tainted, and perhaps some others.
+        """Return the entries of a scope that have `prevent_destroy` or are tainted, and perhaps some others."""
+        return self._entries(scope, Entries.TAINTED_OR_PROTECTED)
 
-        This searches the stored JSON text, so that most entries need not be decoded.
-        """
-        patterns = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # encryption may hide the rule
-        condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"
-        return _decode(self.codec, self._select(_COLUMNS, "entries", condition, scope, *patterns))
+    def _entries(self, scope: str, entries: Entries) -> dict[Key, LedgerEntry]:
+        return self.fetch(Selection(scopes=[scope], entries=entries)).scopes[scope]
 
     def entries_with_triggers(self) -> list[LedgerEntry]:
         """Return the entries of all scopes whose tasks have `replace_triggered_by`, and perhaps some others."""
-        rows = self._select(_COLUMNS, "entries", "AND body LIKE ?", f'%"{WATCHES}":[%')
-        return list(_decode(self.codec, rows).values())
+        statement = f"{_ENTRIES} WHERE workspace = ? AND body LIKE ?"
+        return list(_decode(self.codec, self.database.query(statement, self.workspace, f'%"{WATCHES}":[%')).values())
 
     def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
         """Return the entries for `keys`. Entries whose identity is encrypted cannot be found this way."""
-        values = [value for key in keys for value in (key.scope, key.kind, _indexable(key.identity))]
-        rows: list[tuple[Any, ...]] = []
-        for start in range(0, len(values), _MAX_PARAMETERS):
-            chunk = values[start : start + _MAX_PARAMETERS]
-            wanted = f"(VALUES {', '.join(['(?, ?, ?)'] * (len(chunk) // 3))}) AS wanted"
-            match = "workspace = ? AND scope = column1 AND kind = column2 AND name = column3"
-            statement = f"SELECT {_COLUMNS} FROM {wanted} CROSS JOIN pyplay_entries WHERE {match}"
-            rows += self.database.query(statement, *chunk, self.workspace)
-        return _decode(self.codec, rows)
+        return _decode(self.codec, self.database.select([self._finding(keys)])[0])
+
+    def _finding(self, keys: Collection[Key]) -> Statement:
+        rows = [(self.workspace, key.scope, key.kind, indexable(key.identity)) for key in keys]
+        return Statement(f"{_ENTRIES} WHERE (workspace, scope, kind, name) IN {ROWS}", rows=rows)
 
     def stacks(self) -> list[str]:
         """Return the stacks that have ever had a claim."""
@@ -133,19 +136,21 @@ class Ledger:
 
     def blob(self, digest: str) -> bytes | None:
         """Return a blob without decoding it."""
-        return next((bytes(data) for (data,) in self._select("data", "blobs", "AND digest = ?", digest)), None)
+        return self.blobs([digest]).get(digest)
+
+    def blobs(self, digests: Collection[str]) -> dict[str, bytes]:
+        """Return those of the named blobs that exist, without decoding them."""
+        statement = f"SELECT digest, data FROM pyplay_blobs WHERE (workspace, digest) IN {ROWS}"
+        [rows] = self.database.select([Statement(statement, rows=[(self.workspace, digest) for digest in digests])])
+        return {digest: bytes(data) for digest, data in rows}
 
     def arguments(self, digest: str) -> dict[str, Any] | None:
         """Return the module arguments with this `digest`, or None if they are missing or cannot be decrypted."""
-        if (blob := self.blob(digest)) is None:
-            return None
-        arguments, _ = self.codec.read_arguments(blob)
-        return None if any(isinstance(value, Unreadable) for value in arguments.values()) else arguments
+        return arguments_in(self.blob(digest), self.codec)
 
     def content(self, digest: str) -> bytes | None:
         """Return the saved undo data with this `digest`, or None if it is missing or cannot be decrypted."""
-        blob = self.blob(digest)
-        return None if blob is None else self.codec.read_content(blob)
+        return content_in(self.blob(digest), self.codec)
 
     def changes(self, run: str) -> list[ChangeRecord]:
         """Return what a run changed, in order."""
@@ -163,111 +168,90 @@ class Ledger:
         rows = sorted(self._select("name, body, version", "documents", condition, kind, len(prefix), prefix))
         return [Document(kind, name, json.loads(body), version) for name, body, version in rows]
 
+    def fetch(self, selection: Selection) -> Fetched:
+        """Return the rows of `selection`, in one round trip. See `ledger.prefetch`."""
+        workspace = self.workspace
+        scopes = [(workspace, scope) for scope in dict.fromkeys(selection.scopes)]
+        names = [(workspace, *name) for name in dict.fromkeys(selection.documents)]
+        condition, patterns = _FILTERS[selection.entries]
+        columns = "kind, name, body, version"
+        in_scopes, with_keys, stored_documents = self.database.select(
+            [
+                Statement(f"{_ENTRIES} WHERE {condition} AND (workspace, scope) IN {ROWS}", patterns, scopes),
+                self._finding(selection.keys),
+                Statement(f"SELECT {columns} FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}", (), names),
+            ]
+        )
+        rows_by_scope: dict[str, list[Row]] = {scope: [] for scope in selection.scopes}
+        for row in in_scopes:
+            rows_by_scope[row[0]].append(row)
+        documents = {name: Document(*name) for name in selection.documents}
+        for kind, name, body, version in stored_documents:
+            documents[kind, name] = Document(kind, name, json.loads(body), version)
+        found = dict.fromkeys(selection.keys) | _decode(self.codec, with_keys)
+        return Fetched(_EntriesByScope(self.codec, rows_by_scope), found, documents)
+
     def write(self, transaction: Transaction) -> None:
         """Write all of `transaction` or nothing. Raises ConflictError if a row has changed since it was read."""
-        if transaction.put or transaction.remove or transaction.changes or transaction.blobs:
-            self.database.write(lambda: self.execute(transaction), durable=transaction.durable)
-
-    def execute(self, transaction: Transaction) -> None:
-        """Like `write`, within a transaction of the database that the caller has begun."""
-        database = self.database
-        workspace = self.workspace
-        raise_version(database)
-        if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
-            database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
-        # A changed row is deleted and inserted again, and either statement may find a conflict.
-        for table, kind in ((_ENTRIES, LedgerEntry), (_DOCUMENTS, Document)):
-            old = [row for row in (*transaction.remove, *transaction.put) if type(row) is kind and row.version]
-            self._alter_each(table.delete, [self._stored_key(row) for row in old])
-            self._alter_each(table.insert, [self._row(row) for row in transaction.put if type(row) is kind])
-        self._index([row for row in transaction.put if isinstance(row, LedgerEntry)])
-        self._add_changes(transaction.changes)
-        if removed := [(workspace, digest) for digest in transaction.removed_blobs]:
-            database.execute_many("DELETE FROM pyplay_blobs WHERE workspace = ? AND digest = ?", removed)
-        blobs = [(workspace, *blob) for blob in transaction.blobs.items()]
-        database.execute_many("INSERT INTO pyplay_blobs VALUES (?, ?, ?) ON CONFLICT DO NOTHING", blobs)
-
-    def _alter_each(self, statement: str, rows: Sequence[Sequence[Any]]) -> None:
-        """Run `statement` for each row. Raises ConflictError unless it affects exactly that many rows.
-
-        This is the optimistic locking. A row is deleted only if it still has the version that was read, and is
-        inserted only if its key is free.
-        """
-        if self.database.execute_many(statement, rows) != len(rows):
-            message = "another process changed the ledger in the meantime; nothing was written"
-            raise ConflictError.of("ledger-conflict", message, help="run the command again")
-
-    def _stored_key(self, row: LedgerEntry | Document) -> tuple[Any, ...]:
-        if isinstance(row, Document):
-            return self.workspace, row.kind, row.name, row.version
-        return self.workspace, row.key.scope, row.key.kind, _indexable(row.alias or row.key.identity), row.version
-
-    def _row(self, row: LedgerEntry | Document) -> tuple[Any, ...]:
-        if isinstance(row, Document):
-            return self.workspace, row.kind, row.name, row.version + 1, dumps(row.body)
-        name, body = self.codec.entry(row)
-        if (indexed := _indexable(name)) != name:
-            body["name"] = name
-        return self.workspace, row.key.scope, row.key.kind, indexed, row.version + 1, dumps(body), ""
-
-    def _index(self, entries: Sequence[LedgerEntry]) -> None:
-        """Record the scopes in which each stack has claims. Every scope is also listed under the stack ""."""
-        rows = {
-            (self.workspace, stack, entry.key.scope)
-            for entry in entries
-            for stack in ("", *(claim.stack for claim in entry.last_claims))
-        }
-        self.database.execute_many("INSERT INTO pyplay_stacks VALUES (?, ?, ?) ON CONFLICT DO NOTHING", list(rows))
-
-    def _add_changes(self, changes: Sequence[ChangeRecord]) -> None:
-        serial = self.serial() if changes else 0
-        rows = [
-            (self.workspace, record.entry.run, serial, position, dumps(self.codec.change(record)))
-            for position, record in enumerate(changes)
-        ]
-        self.database.execute_many("INSERT INTO pyplay_changes VALUES (?, ?, ?, ?, ?)", rows)
+        if transaction.put or transaction.remove or transaction.changes or transaction.blobs or transaction.unchanged:
+            statements = statements_for(transaction, self.workspace, self.codec)
+            try:
+                self.database.write(self.workspace, statements, durable=transaction.durable)
+            except ConflictError:
+                check_version(self.database)  # a newer release may have upgraded the ledger
+                raise
 
     def lock(self, names: Collection[str], holder: Holder, lease: float) -> Mapping[str, Holder]:
         """Take all the named locks for `lease` seconds, or none of them. Return the conflicting locks, if any."""
-        database = self.database
-
-        def work() -> Mapping[str, Holder]:
-            database.execute(f"DELETE FROM pyplay_holders WHERE expires <= {database.NOW}")
-            database.execute("DELETE FROM pyplay_locks WHERE holder NOT IN (SELECT id FROM pyplay_holders)")
-            others = {
-                name: other
-                for name, other in self._locks("").items()
-                if other.id != holder.id and (name in names or name == WORKSPACE or WORKSPACE in names)
-            }
-            if not others:
-                insert = f"INSERT INTO pyplay_holders VALUES (?, {database.NOW} + ?, ?) ON CONFLICT DO NOTHING"
-                database.execute(insert, holder.id, lease, dumps(asdict(holder)))
-                rows = [(self.workspace, name, holder.id) for name in names]
-                database.execute_many("INSERT INTO pyplay_locks VALUES (?, ?, ?) ON CONFLICT DO NOTHING", rows)
-            return others
-
-        return database.write(work)
+        now = self.database.NOW
+        workspace = self.workspace
+        of_workspace = "SELECT holder FROM pyplay_locks WHERE workspace = ?"
+        while True:
+            held = self.locks()
+            if others := conflicting_locks(names, {name: each for name, each in held.items() if each.id != holder.id}):
+                return others
+            # The write fails unless the others still have exactly these locks.
+            others_locks = "SELECT 1 FROM pyplay_locks WHERE workspace = ? AND holder <> ?"
+            seen = [(name, each.id) for name, each in held.items() if each.id != holder.id]
+            statements = [
+                Statement(f"DELETE FROM pyplay_holders WHERE expires <= {now} AND id IN ({of_workspace})", [workspace]),
+                Statement(_DELETE_ABANDONED_LOCKS, [workspace]),
+                Statement(others_locks, [workspace, holder.id], count=len(seen)),
+                Statement(f"{others_locks} AND (name, holder) IN {ROWS}", [workspace, holder.id], seen, len(seen)),
+                Statement(
+                    f"INSERT INTO pyplay_holders VALUES (?, {now} + ?, ?) ON CONFLICT DO NOTHING",
+                    [holder.id, lease, dumps(asdict(holder))],
+                ),
+                Statement(
+                    f"INSERT INTO pyplay_locks VALUES {ROWS} ON CONFLICT DO NOTHING",
+                    rows=[(workspace, name, holder.id) for name in names],
+                ),
+            ]
+            with suppress(ConflictError):
+                self.database.write(workspace, statements)
+                return {}
 
     def renew(self, holder_id: str, lease: float) -> bool:
         """Extend all locks of a holder; return whether it still had them."""
         statement = f"UPDATE pyplay_holders SET expires = {self.database.NOW} + ? WHERE id = ?"
-        return bool(self.database.write(lambda: self.database.execute(statement, lease, holder_id)))
+        try:
+            self.database.write(self.workspace, [Statement(statement, [lease, holder_id], count=1)])
+        except ConflictError:
+            return False
+        return True
 
     def unlock(self, holder_id: str) -> None:
         """Release all locks of a holder."""
-
-        def work() -> None:
-            self.database.execute("DELETE FROM pyplay_locks WHERE holder = ?", holder_id)
-            self.database.execute("DELETE FROM pyplay_holders WHERE id = ?", holder_id)
-
-        self.database.write(work)
+        statements = [
+            Statement("DELETE FROM pyplay_locks WHERE holder = ?", [holder_id]),
+            Statement("DELETE FROM pyplay_holders WHERE id = ?", [holder_id]),
+        ]
+        self.database.write(self.workspace, statements)
 
     def locks(self) -> Mapping[str, Holder]:
         """Return the locks whose lease has not run out."""
-        return self._locks(f"AND expires > {self.database.NOW}")
-
-    def _locks(self, condition: str) -> Mapping[str, Holder]:
-        rows = self._select("name, body", "locks JOIN pyplay_holders ON holder = id", condition)
+        unexpired = f"AND expires > {self.database.NOW}"
+        rows = self._select("name, body", "locks JOIN pyplay_holders ON holder = id", unexpired)
         holders = {body: Holder(**json.loads(body)) for body in {body for _, body in rows}}
         return {name: holders[body] for name, body in rows}
 
@@ -288,14 +272,27 @@ def _decode(codec: RowCodec, rows: Sequence[tuple[Any, ...]]) -> dict[Key, Ledge
 _decode_latest = lru_cache(maxsize=1)(_decode)  # several stages of a plan or an apply read the same rows in turn
 
 
-def _indexable(name: str) -> str:
-    """Return `name`, or its digest if the name is too long or unprintable for a database key.
+class _EntriesByScope(Mapping[str, dict[Key, LedgerEntry]]):
+    """The entries of several scopes. Each scope is decoded when it is asked for, which saves memory."""
 
-    Names come from hosts, so they can be anything.
-    """
-    if len(name) <= _MAX_NAME_LENGTH and name.isprintable() and not name.startswith("#"):
-        return name
-    return "#" + hashlib.sha256(name.encode("utf-8", "surrogatepass")).hexdigest()
+    def __init__(self, codec: RowCodec, rows: Mapping[str, Sequence[Row]]) -> None:
+        self._codec = codec
+        self._rows = rows
+
+    def __getitem__(self, scope: str) -> dict[Key, LedgerEntry]:
+        return dict(_decode_latest(self._codec, tuple(self._rows[scope])))
+
+    def __contains__(self, scope: object) -> bool:
+        return scope in self._rows
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._rows)
+
+    def __len__(self) -> int:
+        return len(self._rows)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return dict, (dict(self),)  # a cluster's worker would have to ask the controller for each encrypted value
 
 
 def connect(location: str, workspace: str, key: LedgerKey) -> Ledger:

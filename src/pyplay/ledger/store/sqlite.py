@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
+import errno
 import os
+import shutil
 import sqlite3
 import time
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.store.database import Database
+from pyplay.ledger.store.database import FULL_DISK, ROWS, Database, Row, Statement, conflict
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
 _BUSY_TIMEOUT = 60.0  # seconds that a write waits for another one
+_MIN_FREE_BYTES = 1 << 16
 _NETWORK_FILE_SYSTEMS = frozenset({
     "nfs", "nfs4", "cifs", "smb3", "smbfs", "afs", "ceph", "lustre", "gpfs", "9p", "vboxsf",
     "fuse.sshfs", "fuse.glusterfs", "fuse.s3fs", "fuse.rclone", "fuse.gcsfuse",
@@ -63,14 +66,59 @@ class Sqlite(Database):
             raise
         return connection
 
-    def _begin(self, *, durable: bool) -> Iterable[str]:
+    def _begin(self, workspace: str | None, *, durable: bool) -> Iterable[str]:
+        del workspace  # SQLite has one writer at a time
         return f"PRAGMA synchronous = {'FULL' if durable else 'NORMAL'}", "BEGIN IMMEDIATE"
+
+    def _select(self, statements: Sequence[Statement]) -> list[list[Row]]:
+        results: list[list[Row]] = []
+        with self._connected() as connection:
+            for text, values in map(_row_by_row, statements):
+                results.append([row for parameters in values for row in connection.execute(text, parameters)])
+        return results
+
+    def _write(self, workspace: str, statements: Sequence[Statement], *, durable: bool) -> None:
+        with self.transaction(workspace, durable=durable):
+            self._run(statements)
+
+    def _run(self, statements: Sequence[Statement]) -> None:
+        with self._connected() as connection:
+            for statement in statements:
+                if statement.text.startswith("SELECT"):
+                    count = len(self._select([statement])[0])
+                else:
+                    count = connection.executemany(*_row_by_row(statement)).rowcount
+                if statement.count not in (None, count):
+                    raise conflict()
 
     def _hint(self, error: Exception) -> str:
         path = Path(self.location)
+        if _is_disk_full(error, path.parent):
+            return FULL_DISK
         if os.access(path, os.R_OK) and not _is_writable(path):
             return "the ledger or its directory is read-only, and this command has to write"
         return super()._hint(error)
+
+
+def _row_by_row(statement: Statement) -> tuple[str, list[Sequence[Any]]]:
+    """Return the text of `statement` for one row, and the parameters of each execution."""
+    if not statement.rows:
+        return statement.text, [statement.parameters]
+    one_row = f"({', '.join('?' * len(statement.rows[0]))})"
+    text = statement.text.replace(f"IN {ROWS}", f"= {one_row}").replace(ROWS, one_row)
+    return text, [(*statement.parameters, *row) for row in statement.rows]
+
+
+def _is_disk_full(error: Exception, directory: Path) -> bool:
+    if isinstance(error, OSError):
+        return error.errno in (errno.ENOSPC, errno.EDQUOT)
+    if getattr(error, "sqlite_errorcode", None) == sqlite3.SQLITE_FULL:
+        return True
+    # If SQLite cannot create or extend the files of its log, it reports only an I/O error.
+    try:
+        return shutil.disk_usage(directory).free < _MIN_FREE_BYTES
+    except OSError:
+        return False
 
 
 def _is_writable(path: Path) -> bool:

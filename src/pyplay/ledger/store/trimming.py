@@ -21,10 +21,13 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MOVES
 from pyplay.ledger.drift import text_blob
-from pyplay.ledger.locks import is_dead, is_this_process
+from pyplay.ledger.locks import locks_of_others
 from pyplay.ledger.model import Transaction, Unreadable
 from pyplay.ledger.moves import Move, apply_moves
+from pyplay.ledger.prefetch import in_groups
 from pyplay.ledger.runs import RunRecord, amended, read_runs
+from pyplay.ledger.store.database import ROWS, Statement
+from pyplay.ledger.store.statements import statements_for
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
@@ -64,13 +67,17 @@ def trim(ledger: Ledger, stack: str, keep: int) -> None:
         else:  # another process has come in between
             unused = search.unused_blobs({run.name for run in runs})
         rows = [(ledger.workspace, run.name) for run in runs]
-        ledger.database.execute_many("DELETE FROM pyplay_changes WHERE workspace = ? AND run = ?", rows)
+        deletion = Statement(f"DELETE FROM pyplay_changes WHERE (workspace, run) IN {ROWS}", rows=rows)
         transaction = Transaction(removed_blobs=unused)
         for run in runs:
             transaction.put.append(amended(ledger, run.name, trimmed=True))
-        ledger.execute(transaction)
+        ledger.database.run([deletion, *statements_for(transaction, ledger.workspace, ledger.codec)])
 
-    ledger.database.write(delete)
+    def delete_exclusively() -> None:  # if it is repeated after its commit, it finds nothing to trim
+        with ledger.database.transaction(ledger.workspace):
+            delete()
+
+    ledger.database.repeating(delete_exclusively)
 
 
 def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[RunRecord]:
@@ -97,8 +104,7 @@ def _present_stack(run: RunRecord, renamings: Iterable[Document]) -> str:
 
 def _is_locked_by_others(ledger: Ledger, stack: str) -> bool:
     """Whether another process, which may still be running, holds a lock for `stack`."""
-    holders = {holder for holder in ledger.locks().values() if holder.stack == stack}
-    return any(not is_this_process(holder) and not is_dead(holder) for holder in holders)
+    return any(holder.stack == stack for holder in locks_of_others(ledger).values())
 
 
 def _distinct_values(ledger: Ledger, table: str, column: str) -> set[str]:
@@ -121,8 +127,10 @@ class _BlobSearch:
     def unused_blobs(self, dropped_runs: Collection[str]) -> list[str]:
         """Return the blobs that nothing will refer to once the change records of `dropped_runs` are gone."""
         unused = _distinct_values(self._ledger, "blobs", "digest")  # those that are in use are taken out below
-        for name in unused - self._references.keys():
-            self._read_blob(name)
+        for names in in_groups(unused - self._references.keys()):
+            # One that has been deleted since it was listed is missing, so the search will be repeated.
+            for name, blob in self._ledger.blobs(names).items():
+                self._read_blob(name, blob)
 
         in_use: set[str] = set()  # the blobs that are found to be in use, and whose own references are still to follow
         if self._unreadable_blobs:
@@ -146,17 +154,14 @@ class _BlobSearch:
             groups = _distinct_values(ledger, table, column)
             if table == "changes":
                 groups.difference_update(dropped_runs)
-            statement = f"SELECT body FROM pyplay_{table} WHERE workspace = ? AND {column} = ?"
-            for group in groups:
-                for (body,) in ledger.database.query(statement, ledger.workspace, group):
-                    yield body
+            statement = f"SELECT body FROM pyplay_{table} WHERE (workspace, {column}) IN {ROWS}"
+            for values in in_groups(groups):
+                [bodies] = ledger.database.select([Statement(statement, rows=[(ledger.workspace, v) for v in values])])
+                yield from (body for (body,) in bodies)
 
-    def _read_blob(self, name: str) -> None:
+    def _read_blob(self, name: str, blob: bytes) -> None:
         """Note which names occur in the blob `name`, and whether it can be read."""
         codec = self._ledger.codec
-        blob = self._ledger.blob(name)
-        if blob is None:  # deleted since it was listed, so the search will be repeated
-            return
         if codec.can_decrypt(blob):
             blob += b"\n" + (codec.read_content(blob) or b"")  # the blob itself may start with an unencrypted line
         elif blob.startswith(b"[{") and blob.isascii():  # the plain JSON of `RowCodec.arguments`

@@ -84,6 +84,8 @@ class ApplyMode(RunMode):
 
     def begin(self, work: Round) -> None:
         """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""
+        if self.ledger_view is not None:
+            self.ledger_view.reads.begin(work.hosts)
         if isinstance(work, ComparisonRound):
             self._comparisons[work.hosts[0], work.task_id] = work
         elif isinstance(work, UncheckedRound):

@@ -20,10 +20,12 @@ from pyplay.base.user import who_am_i
 from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
-from pyplay.ledger.locks import Locks, now, scope_lock
+from pyplay.ledger.locks import Locks, now, resource_lock, scope_lock
 from pyplay.ledger.model import CONTROLLER, Document, Transaction
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.store.trimming import trim
-from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
+from pyplay.planning.model.basis import changes_by_others, planned_hosts, stale_reasons
+from pyplay.planning.model.reports import key_of
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import tasks_to_load
 from pyplay.planning.record.hosts import hosts_of, resolve_intents
@@ -38,6 +40,7 @@ from pyplay.report.shown import printable
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator
 
+    from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.run.project import Project
@@ -121,7 +124,7 @@ def record_apply(
     stack = plan.ledger.stack if plan.ledger else stack_of(project)
     with closing(open_ledger(project)) as ledger, ExitStack() as exit_stack:
         held_locks = locks or exit_stack.enter_context(locks_of(project, ledger, f"apply {stack}"))
-        held_locks.take([scope_lock(scope) for scope in _scopes_to_lock(plan)])
+        held_locks.take(_locks_for(plan, ledger))
         held_locks.retake_if_suspended()
         # Find out what a crashed apply has left behind. Planning has done so, too, and if the hosts have been locked
         # ever since, no other apply can have crashed on them.
@@ -155,11 +158,26 @@ def record_apply(
         trim(ledger, stack, project.settings.undo_runs)
 
 
-def _scopes_to_lock(plan: Plan) -> list[str]:
-    """Return the plan's hosts, the scopes of their resources, and the scopes that it prunes."""
-    hosts = [name for name, _ in planned_hosts(plan)]
-    pruned = {removal.key.scope for removal in plan.orphans.removals if plan.orphans.prunes}
-    return [*hosts, *hosts_by_scope(plan), *pruned]
+def _locks_for(plan: Plan, ledger: Ledger) -> set[str]:
+    """Return the locks for the plan's hosts, and for the resources that it changes on delegates and endpoints."""
+    hosts = {name for name, _ in planned_hosts(plan)}
+    locks = set(map(scope_lock, hosts))
+    for key in _changed_resources(plan):
+        if key.scope not in hosts:
+            # Two edits of one file would overwrite each other, even if they change different lines.
+            resource = ("path", key.id.file) if kind_of(key.kind).is_part else key.id
+            locks.add(resource_lock(key.scope, ledger.codec.digest(resource, secret=True)))
+    return locks
+
+
+def _changed_resources(plan: Plan) -> Iterator[Key]:
+    for name, host in planned_hosts(plan):
+        for step in host.steps:
+            yield from (key_of(name, step, resource) for resource in step.resources if resource.changes)
+    for _, _, replacement in plan.replacements:
+        yield from (removal.key for removal in replacement.removals)
+    if plan.orphans.prunes:
+        yield from (removal.key for removal in plan.orphans.removals if removal.changes)
 
 
 def _why_stale(project: Project, plan: Plan, ledger: Ledger, changes: LastChanges, fingerprint: str) -> Iterable[str]:

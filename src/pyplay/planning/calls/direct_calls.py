@@ -19,6 +19,7 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.prefetch import with_documents
 from pyplay.planning.calls.direct_mode import (
     ANSWER,
     DirectCall,
@@ -85,12 +86,13 @@ def call_hosts(
     if guard is not None and guard.undoing:
         return _call_locked_out(guard, direct_calls, on_answer)
     by_executor: dict[str, dict[str, DirectCall]] = {}
+    records = with_documents(ledger, MACHINE, direct_calls)
     for name, call in direct_calls.items():
-        by_executor.setdefault(_executor_for(project, ledger, name), {})[name] = call
+        by_executor.setdefault(_executor_for(project, records, name), {})[name] = call
     answers: dict[str, Any] = {}
     run = partial(guard.run_playbooks if guard else run_playbooks, zygote=zygote if len(by_executor) == 1 else None)
     for calls in by_executor.values():
-        answers |= _call_on_one_executor(project, ledger, calls, on_answer, run, throttle=throttle)
+        answers |= _call_on_one_executor(project, records, calls, on_answer, run, throttle=throttle)
     return {name: answers[name] for name in direct_calls}
 
 

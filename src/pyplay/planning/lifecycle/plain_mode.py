@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.contract.messages import Round
 
 
 class PlainMode(RunMode):
@@ -22,6 +23,11 @@ class PlainMode(RunMode):
 
     def __init__(self, ledger_view: LedgerView | None = None) -> None:
         self._ledger_view = ledger_view
+
+    def begin(self, work: Round) -> None:
+        """Let the hosts of `work` read the ledger together."""
+        if self._ledger_view is not None:
+            self._ledger_view.reads.begin(work.hosts)
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
         """Return the run of `task` on `host`."""

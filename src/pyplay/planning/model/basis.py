@@ -18,6 +18,7 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import cause_of, is_put_back
+from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content
@@ -95,11 +96,11 @@ def compare_with_ledger(
     changing_hosts = {name for name, host in plan.hosts.items() if Verdict.CHANGE in map(_verdict, host.steps)}
     if only_causes and not changing_hosts:
         return plan, versions
-    for scope, hosts in hosts_by_scope(plan).items():
-        if only_causes and changing_hosts.isdisjoint(hosts):
-            continue
-        entries = ledger.entries(scope)
-        uses = list(_uses(plan, scope, hosts))
+    hosts = hosts_by_scope(plan)
+    scopes = [scope for scope in hosts if not (only_causes and changing_hosts.isdisjoint(hosts[scope]))]
+    for scope, view in each_scope(ledger, scopes):
+        entries = view.entries(scope)
+        uses = list(_uses(plan, scope, hosts[scope]))
         changing = {use.key.id: _version(entries, use.key) for use in uses if use.resource.changes}
         versions[scope] = Versions(changing, _digest(entries, [use.key for use in uses]))
         if entries and scope not in replaced:
@@ -170,8 +171,10 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
         yield f"it was made with another ledger ({other}); checkouts share a ledger through `ledger_url`"
         return
     hosts = hosts_by_scope(plan) if trusts_unchanged else {}
-    for scope, versions in plan.ledger.versions.items():
-        entries = ledger.entries(scope) if versions.changing or trusts_unchanged else {}
+    scopes = [scope for scope, versions in plan.ledger.versions.items() if versions.changing or trusts_unchanged]
+    for scope, view in each_scope(ledger, scopes):
+        versions = plan.ledger.versions[scope]
+        entries = view.entries(scope)
         by_id = {key.id: entry for key, entry in entries.items()}
         for resource, version in versions.changing.items():
             entry = by_id.get(resource)

@@ -88,6 +88,8 @@ class PlanMode(RunMode):
     def begin(self, work: Round) -> None:
         """Remember the scheduler's uncertainties about the hosts in `work`, and read the other workers' predictions."""
         self._journal.refresh()
+        if self.ledger_view is not None:
+            self.ledger_view.reads.begin(work.hosts)
         if isinstance(work, PlanRound):
             self._rounds.update(dict.fromkeys(work.hosts, work))
 

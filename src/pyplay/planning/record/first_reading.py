@@ -15,9 +15,11 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply
+from pyplay.ledger.prefetch import Entries, each_scope
 from pyplay.ledger.readings import Reading, changed_files, manifest_of, unread_paths
 from pyplay.planning.calls.direct_calls import call_hosts
 from pyplay.planning.drift.machine_state import MachineState
+from pyplay.planning.drift.reader_views import views_for
 from pyplay.planning.drift.state_reader import Request, StateReader
 from pyplay.planning.model.reports import claimant_of, key_of
 from pyplay.planning.model.steps import Verdict
@@ -40,7 +42,8 @@ def read_unchecked(project: Project, ledger: Ledger, stack: str, plan: Plan) -> 
     requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
     for entry, claim in _unchecked_claims(ledger, stack, plan):
         requests[claim.machine][entry.key] = Request(entry, claim)
-    readers = {name: StateReader(ledger, name, (), requests=own, probes=False) for name, own in requests.items()}
+    views = views_for(ledger, requests, probes=False)
+    readers = {name: StateReader(views[name], name, (), requests=own, probes=False) for name, own in requests.items()}
     intact: dict[Key, Intact] = {}
     with suppress(AuthorError):  # the apply itself reports what is wrong
         for machine, answer in (call_hosts(project, ledger, readers) if readers else {}).items():
@@ -66,8 +69,9 @@ def _unchecked_claims(ledger: Ledger, stack: str, plan: Plan) -> Iterator[tuple[
         if step.verdict in (Verdict.NONE, Verdict.CHANGE)
         for resource in step.managed
     }
-    for machine, own_logins in logins.items():
-        for entry in ledger.named_entries(machine).values():
+    for machine, view in each_scope(ledger, logins, Entries.NAMED):
+        own_logins = logins[machine]
+        for entry in view.named_entries(machine).values():
             for claim in entry.claims if entry.reading and entry.is_readable else ():
                 is_task = not (claim.implied or claim.handler)
                 is_reachable = claim.machine == machine and (claim.host, claim.route.get("ansible_user")) in own_logins

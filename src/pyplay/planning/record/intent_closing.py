@@ -18,6 +18,7 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.intents import read, store
 from pyplay.ledger.model import Transaction
+from pyplay.ledger.prefetch import Selection, prefetched
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -47,9 +48,25 @@ class IntentCloser:
         self.finished_jobs: set[Key] = set()
         self.disconnected: set[str] = set()
 
+    @property
+    def documents(self) -> set[tuple[str, str]]:
+        """The kind and name of each document that `add_closing` reads."""
+        return {(INTENT, scope) for scope in self.scopes}
+
     def close(self) -> None:
         """Write the intents' new state. Raises LedgerError."""
-        update(self._ledger, self._closing_transaction)
+        view = prefetched(self._ledger, Selection(documents=self.documents))
+        update(view, lambda: self.add_closing(view, Transaction()))
+
+    def add_closing(self, ledger: Ledger, transaction: Transaction) -> Transaction:
+        """Add to `transaction` the writes that leave only the intents that are still open, and return it."""
+        for scope in self.scopes:
+            document = ledger.document(INTENT, scope)
+            stored = read(ledger, document)
+            still_open = list(self._still_open(stored))
+            if still_open != stored:
+                store(ledger, document, still_open, transaction)
+        return transaction
 
     def left_to_jobs(self, scopes: Sequence[str]) -> Iterator[tuple[Key, Claim]]:
         """Yield each resource in `scopes` that an ended item has left to an async job, with that item's claim."""
@@ -62,17 +79,6 @@ class IntentCloser:
     def _step_of(self, intent: ChangeRecord) -> Step | None:
         """Return the step of the item that wrote `intent`, if that item has ended since the last write."""
         return self.ended.get(_item_of(intent)) if intent.entry.run == self._run else None
-
-    def _closing_transaction(self) -> Transaction:
-        """Return the transaction that leaves only the intents that are still open."""
-        transaction = Transaction()
-        for scope in self.scopes:
-            document = self._ledger.document(INTENT, scope)
-            stored = read(self._ledger, document)
-            still_open = list(self._still_open(stored))
-            if still_open != stored:
-                store(self._ledger, document, still_open, transaction)
-        return transaction
 
     def _still_open(self, stored: Sequence[ChangeRecord]) -> Iterator[ChangeRecord]:
         """Yield the intents whose outcome is unknown: the call is running, got no answer, or left a job behind."""

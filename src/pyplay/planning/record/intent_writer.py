@@ -2,6 +2,9 @@
 
 An intent must be on disk before its module call is sent, or a crash could leave a change that nobody knows of. Waiting
 for the disk once for each host would be slow. So the calls that are ready at the same moment share one transaction.
+
+The controller deletes a task's intents before it sends the next task. So a task's first write assumes that its scope
+has none, which saves reading them. If that is wrong, the write fails with a conflict, and is repeated after a read.
 """
 
 from __future__ import annotations
@@ -10,11 +13,16 @@ import asyncio
 from typing import TYPE_CHECKING
 
 from pyplay.ledger import intents
+from pyplay.ledger.documents import INTENT, MACHINE, update
+from pyplay.ledger.errors import ConflictError
+from pyplay.ledger.model import Document
+from pyplay.ledger.prefetch import Fetched, Selection, prefetched
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Transaction
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -26,6 +34,9 @@ class GroupCommit:
         self._run = run
         self._reports: list[Report] = []
         self._writing: asyncio.Task[None] | None = None
+        self._machines: dict[str, Document] = {}  # their records as they were last read, by name
+        self._last_tasks: dict[str, str] = {}  # by scope, the address of the task that wrote its last intent
+        self._shared_scopes: set[str] = set()  # those in which the assumption was wrong
 
     def add(self, reports: Iterable[Report]) -> asyncio.Future[None]:
         """Return a future that is done when the changes among `reports` have intents. It may raise LedgerError."""
@@ -39,4 +50,40 @@ class GroupCommit:
     async def _write(self) -> None:
         reports, self._reports = self._reports, []
         self._writing = None  # the next report starts a new group
-        intents.add(self._ledger, reports, self._run)
+        changing = [report for report in reports if report.resource.changes]
+        if not changing:
+            return
+        if not (self._expects_no_intents(changing) and self._write_without_reading(changing)):
+            self._read_and_write(changing)
+        self._last_tasks.update({report.key.scope: report.claim.address for report in changing})
+
+    def _expects_no_intents(self, reports: Sequence[Report]) -> bool:
+        return all(
+            report.claim.machine in self._machines
+            and report.key.scope not in self._shared_scopes
+            and self._last_tasks.get(report.key.scope) != report.claim.address
+            for report in reports
+        )
+
+    def _write_without_reading(self, reports: Sequence[Report]) -> bool:
+        """Write the intents of `reports` if their scopes have none, and their machines' records are as last read."""
+        assumed = {(MACHINE, report.claim.machine): self._machines[report.claim.machine] for report in reports}
+        assumed |= {(INTENT, report.key.scope): Document(INTENT, report.key.scope) for report in reports}
+        view = prefetched(self._ledger, Selection(documents=assumed), rows=Fetched({}, {}, assumed))
+        try:
+            view.write(intents.adding(view, reports, self._run))
+        except ConflictError:
+            self._shared_scopes.update(report.key.scope for report in reports)
+            return False
+        return True
+
+    def _read_and_write(self, reports: Sequence[Report]) -> None:
+        names = {(MACHINE, report.claim.machine) for report in reports}
+        names |= {(INTENT, report.key.scope) for report in reports}
+        view = prefetched(self._ledger, Selection(documents=names))
+
+        def transaction() -> Transaction:
+            self._machines |= {name: view.document(kind, name) for kind, name in names if kind == MACHINE}
+            return intents.adding(view, reports, self._run)
+
+        update(view, transaction)

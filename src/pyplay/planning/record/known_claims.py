@@ -22,14 +22,15 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.record.round_reads import RoundReads
     from pyplay.planning.record.seen_machines import SeenMachines
 
 
 class KnownClaims:
-    """What `ledger` held when this worker first asked."""
+    """What the ledger held when this worker first asked."""
 
-    def __init__(self, ledger: Ledger, stack: str, machines: SeenMachines) -> None:
-        self._ledger = ledger
+    def __init__(self, reads: RoundReads, stack: str, machines: SeenMachines) -> None:
+        self._reads = reads
         self._stack = stack
         self._machines = machines
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
@@ -64,7 +65,7 @@ class KnownClaims:
             return claim.machine == scope or belongs_to(record_of(claim.machine), claim)
 
         fingerprints: dict[int, tuple[int, ...]] = {}
-        for entry in filter(is_reliable, entries_in(self._ledger, scope)):
+        for entry in filter(is_reliable, entries_in(self._reads.view_for(scope), scope)):
             claims = filter(is_current, entry.claims)
             fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
             if _hides_text(entry.secret):

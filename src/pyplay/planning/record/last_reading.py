@@ -23,15 +23,17 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
-from pyplay.ledger.documents import update
+from pyplay.ledger.documents import SECRET_RUNS, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
+from pyplay.ledger.prefetch import Entries, Selection, each_scope, in_groups, prefetched
 from pyplay.ledger.readings import Reading, expected_state, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.planning.drift.differences import Override
 from pyplay.planning.drift.machine_state import MachineState
+from pyplay.planning.drift.reader_views import views_for
 from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
 from pyplay.planning.drift.trees import recursive_aspects
 from pyplay.planning.record.attachments import notes_of, steps_of
@@ -193,8 +195,9 @@ class LastReading:
         """Return a direct call for each machine that has something to read."""
         requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
         changed = [name for name, own in self._own.items() if own]
-        for scope in {key.scope for key in (*self._ran, *self.intact)}.union(changed, self._unreported):
-            for entry in self._ledger.named_entries(scope).values():
+        scopes = {key.scope for key in (*self._ran, *self.intact)}.union(changed, self._unreported)
+        for scope, view in each_scope(self._ledger, scopes, Entries.NAMED):
+            for entry in view.named_entries(scope).values():
                 self._count_unreported_as_run(entry)
                 if request := self._request_for(entry):
                     requests[request.claim.machine][entry.key] = request
@@ -202,11 +205,12 @@ class LastReading:
         for machine, paths in command_paths.items():
             self._choose_contact(machine, machine, paths[0].host)
         # If nothing was changed, a repeated call would only find what its task has just found.
-        reader = partial(StateReader, self._ledger, scopes=(), probes=self._has_acted)
+        reader = partial(StateReader, scopes=(), probes=self._has_acted)
+        machines = [name for name in sorted({*requests, *command_paths}) if may_read(name) and name not in self._busy]
+        views = views_for(self._ledger, {name: requests[name] for name in machines}, probes=self._has_acted)
         return {
-            machine: reader(machine, requests=requests[machine], command_paths=command_paths.get(machine, ()))
-            for machine in sorted({*requests, *command_paths})
-            if may_read(machine) and machine not in self._busy
+            name: reader(views[name], name, requests=requests[name], command_paths=command_paths.get(name, ()))
+            for name in machines
         }
 
     def _choose_contact(self, machine: str, scope: str, host: str) -> None:
@@ -292,12 +296,14 @@ class LastReading:
         """
         self._succeeded = set(succeeded)
         notes = defaultdict[str, list[str]](list)
-        for machine, answer in sorted(self._answers.items()):
-            if isinstance(answer, MachineState) and not answer.is_replaced:
-                try:
-                    update(self._ledger, partial(self._transaction_for, answer))
-                except AuthorError as error:
-                    answer = DirectCallFailure(str(error))  # noqa: PLW2901  # the run itself is complete
+        answers = dict(sorted(self._answers.items()))
+        states = [answer for answer in answers.values() if isinstance(answer, MachineState) and not answer.is_replaced]
+        for group in in_groups(states):
+            try:
+                update(self._ledger, partial(self._transaction_for, group))
+            except AuthorError as error:  # the run itself is complete
+                answers |= dict.fromkeys((state.machine for state in group), DirectCallFailure(str(error)))
+        for machine, answer in answers.items():
             if isinstance(answer, DirectCallFailure):
                 notes[f"the last check has failed, so this run may show as drift: {answer.reason}"].append(machine)
             elif names := self._altered.get(machine):
@@ -317,22 +323,29 @@ class LastReading:
         done = [each for state in states.values() for each, is_done in state.commands.items() if is_done is not False]
         record_command_paths(self._ledger, self._stack, set(succeeded) - unread, done, keeps_others=is_partial)
 
-    def _transaction_for(self, answer: MachineState) -> Transaction:
+    def _transaction_for(self, answers: Sequence[MachineState]) -> Transaction:
+        scopes = {key.scope for answer in answers for key in answer.versions}
+        secret_runs = {(SECRET_RUNS, answer.machine) for answer in answers}
+        view = prefetched(self._ledger, Selection(scopes=scopes, entries=Entries.NAMED, documents=secret_runs))
         transaction = Transaction()
+        for answer in answers:
+            self._add_readings(view, answer, transaction)
+        return transaction
+
+    def _add_readings(self, view: Ledger, answer: MachineState, transaction: Transaction) -> None:
         altered: set[str] = set()
         own = self._own[answer.machine]
         for key in self._written_trees.intersection(answer.trees):
             own.add_written_tree(path for paths in answer.trees[key].listed for path in paths)
         for scope in {key.scope for key in answer.versions}:
-            entries = self._ledger.named_entries(scope)
+            entries = view.named_entries(scope)
             for entry in (entry for key, entry in entries.items() if key in answer.versions):
                 read = self._with_reading(entry, answer, transaction, altered)
                 if read != entry:
                     transaction.put.append(read)
             if scope == answer.machine and self._ran:
-                transaction.put += self._secrets.with_checked(scope, entries.values(), self._has_checked)
+                transaction.put += self._secrets.with_checked(view, scope, entries.values(), self._has_checked)
         self._altered[answer.machine] = sorted(altered)
-        return transaction
 
     def _has_checked(self, key: Key, claim: Claim) -> bool:
         return claim.claimant in self._ran.get(key, ())

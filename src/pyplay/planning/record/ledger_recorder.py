@@ -1,11 +1,11 @@
 """Write the resources that tasks report to the ledger while the run is in progress. This runs in the controller.
 
 Workers attach their reports to task results (see `planning.record.ledger_view`). The reports are collected here
-and written together, at the latest before the next task is sent. Each write has three stages, in this order:
+and written together, at the latest before the next task is sent. Each write has two stages, in this order:
 
 1. The identities of the machines that have answered. The ledger accepts a report only if it knows its binding.
-2. The reports.
-3. In an apply, the deletion of the intents whose outcome is now recorded. `intent_closing` decides which those are.
+2. The reports. In an apply, the same transaction deletes the intents whose outcome is now recorded. `intent_closing`
+   decides which those are.
 
 A plan writes nothing. It uses only the base class, `MachineTracker`, which notes the machines that answer.
 """
@@ -25,8 +25,9 @@ from pyplay.base.source.read_log import LOG, ReadLog
 from pyplay.language.playbook.addresses import with_hidden_keys
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
-from pyplay.ledger.errors import LedgerError, LockedError
+from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
 from pyplay.ledger.model import ACTION
+from pyplay.ledger.prefetch import prefetched
 from pyplay.planning.calls.routes import identity_key
 from pyplay.planning.record.attachments import notes_of, steps_of
 from pyplay.scheduler.forwarding import ForwardingObserver
@@ -297,7 +298,7 @@ class LedgerRecorder(MachineTracker):
             raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
 
     def _write_pending(self) -> None:
-        """Write the machines and the reports. Intents are closed last, so that a crash leaves them for `recovery`."""
+        """Write the machines and the reports. No intent is closed before its report is written."""
         if self._first_identities or self._later_identities:
             if self.earlier_machines is None:
                 self.earlier_machines = machines.known_machines(self._ledger)
@@ -310,12 +311,22 @@ class LedgerRecorder(MachineTracker):
         closer, self._closer = self._closer, None
         reports, self._pending_reports = self._pending_reports, []
         texts, self._pending_texts = self._pending_texts, {}
-        if reports:
-            self._writer.write(reports, texts)
         if closer is not None and closer.scopes:
             self.before_closing()
-            closer.close()
+            self._write_and_close(reports, texts, closer)
+        elif reports:
+            self._writer.write(reports, texts)
         self._last_write = time.monotonic()
+
+    def _write_and_close(self, reports: Sequence[Report], texts: Mapping[str, bytes], closer: IntentCloser) -> None:
+        selection = self._writer.selection_for(reports)
+        view = prefetched(self._ledger, selection._replace(documents=closer.documents.union(selection.documents)))
+        try:
+            view.write(closer.add_closing(view, self._writer.transaction_for(reports, texts, view)))
+        except ConflictError:
+            # Workers may keep adding intents to a shared scope. A short transaction is more likely to fit in between.
+            self._writer.write(reports, texts)
+            closer.close()
 
 
 class _CombinedObserver(ForwardingObserver):

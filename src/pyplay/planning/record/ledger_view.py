@@ -14,10 +14,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.machines import bindings_of
+from pyplay.ledger.prefetch import Entries
 from pyplay.ledger.user_directories import user_directories
 from pyplay.planning.model.reports import action_report, reports_of
 from pyplay.planning.record.attachments import LedgerNotes
 from pyplay.planning.record.known_claims import KnownClaims, entries_in
+from pyplay.planning.record.round_reads import RoundReads
 from pyplay.planning.record.seen_machines import SeenMachines
 
 if TYPE_CHECKING:
@@ -71,8 +73,9 @@ class LedgerView:
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
 
         # What this worker has learned.
-        self.machines = SeenMachines(ledger, records=records)  # who has answered this worker
-        self._claims = KnownClaims(ledger, stack, self.machines)
+        self.reads = RoundReads(ledger, Entries.ALL if records else Entries.TAINTED_OR_PROTECTED)
+        self.machines = SeenMachines(self.reads, records=records)  # who has answered this worker
+        self._claims = KnownClaims(self.reads, stack, self.machines)
         self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address
         self._saved_texts: set[str] = set()  # the digests of the file texts that this worker has passed on
         self._user_directories: dict[str, dict[str, str]] = {}  # by scope
@@ -84,7 +87,7 @@ class LedgerView:
         """The ledger entries and task history that lifecycle rules need."""
         from pyplay.planning.record import rule_records  # noqa: PLC0415  # rarely needed in plain runs
 
-        return rule_records.RuleRecords(self.ledger, self.stack, is_planning=not self.records)
+        return rule_records.RuleRecords(self.ledger, self.reads, self.stack, is_planning=not self.records)
 
     @cached_property
     def ids(self) -> RecordedIds:
@@ -121,7 +124,7 @@ class LedgerView:
     def user_directories(self, scope: str) -> Mapping[str, str]:
         """Return the owner's name for each recorded directory of a user in `scope`. They are read only once."""
         if scope not in self._user_directories:
-            self._user_directories[scope] = user_directories(entries_in(self.ledger, scope))
+            self._user_directories[scope] = user_directories(entries_in(self.reads.view_for(scope), scope))
         return self._user_directories[scope]
 
     def planned_binding(self, machine: str) -> str:

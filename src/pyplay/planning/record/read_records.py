@@ -39,6 +39,7 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Transaction
+from pyplay.ledger.prefetch import Selection, in_groups, prefetched
 from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.record.attachments import notes_of, reads_of
 
@@ -199,10 +200,10 @@ class Renewals:
 
         transaction = Transaction()
         superseded: dict[str, list[Any]] = {}
-        for scope in self._ledger.scopes(self._stack):
-            document = self._ledger.document(RENEWALS, dumps([self._stack, scope]))
+        for scope, view in self._scopes():
+            document = view.document(RENEWALS, dumps([self._stack, scope]))
             stored_records: list[Any] = document.body or []
-            older_records, claims_asked_for = self._take_out_asked_for(scope, stored_records)
+            older_records, claims_asked_for = self._take_out_asked_for(view, scope, stored_records)
             records: list[Any] = []
             # A claim that was not asked for may still be wanted, by a task that has moved into a role or got another
             # condition. So its record gains the sources of this run.
@@ -222,14 +223,24 @@ class Renewals:
         transaction.put.extend(shared.unwritten())
         return transaction
 
-    def _take_out_asked_for(self, scope: str, records: list[Any]) -> tuple[list[Any], Mapping[str, list[int]]]:
+    def _scopes(self) -> Iterator[tuple[str, Ledger]]:
+        """Yield the stack's scopes, each with a view that has its records, and its entries if this run needs them."""
+        for group in in_groups(self._ledger.scopes(self._stack)):
+            records = {(RENEWALS, dumps([self._stack, scope])) for scope in group}
+            view = prefetched(self._ledger, Selection(scopes=self._asked_for.keys() & group, documents=records))
+            for scope in group:
+                yield scope, view
+
+    def _take_out_asked_for(
+        self, view: Ledger, scope: str, records: list[Any]
+    ) -> tuple[list[Any], Mapping[str, list[int]]]:
         """Return what remains of the older `records` of `scope`, and by host the claims that get a new one."""
         if scope not in self._asked_for:
             return records, {}
         with_record = {order for record in records for order in record["claims"]}
         asked_for = defaultdict[str, list[int]](list)
         not_asked_for = self._not_asked_for[scope]
-        for entry in self._ledger.entries(scope).values():
+        for entry in view.entries(scope).values():
             not_asked_for.update(claim.order for claim in entry.ended)
             has_unasked_groups = _has_unasked_groups(entry)
             for claim in entry.claims:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
-from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
+from pyplay.ledger.locks import locks_of_others, scope_lock
 from pyplay.planning.calls.direct_calls import call_hosts
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import StateReader
@@ -67,7 +67,7 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
 def _interrupted_runs(ledger: Ledger, hosts: set[str], stack: str | None) -> Mapping[str, Mapping[str, set[str]]]:
     """Return the names of the runs that have left intents, by the machine that made the call, and then by scope."""
     documents = ledger.documents(INTENT)
-    busy_locks = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
+    busy_locks = locks_of_others(ledger)
     runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
     for document in documents:
         scope = document.name
@@ -75,6 +75,8 @@ def _interrupted_runs(ledger: Ledger, hosts: set[str], stack: str | None) -> Map
             continue
         for intent in intents.read(ledger, document):
             claim = intent.entry.claims[0]  # describes the task that announced the change
+            if scope_lock(claim.host) in busy_locks:  # an apply does not lock all of a delegate
+                continue
             if claim.stack == stack or hosts & {claim.host, claim.machine, scope}:
                 runs[claim.machine][scope].add(intent.entry.run)
     return runs

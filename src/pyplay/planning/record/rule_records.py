@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.replacements import Watch
     from pyplay.planning.model.steps import Step
+    from pyplay.planning.record.round_reads import RoundReads
     from pyplay.scheduler.graph.lineage import Lineage
 
 
@@ -37,7 +38,7 @@ class RuleRecords:
     Unless noted otherwise, the caches are by scope.
     """
 
-    def __init__(self, ledger: Ledger, stack: str, *, is_planning: bool = False) -> None:
+    def __init__(self, ledger: Ledger, reads: RoundReads, stack: str, *, is_planning: bool = False) -> None:
         self._ledger = ledger
         self._stack = stack
         self._is_planning = is_planning
@@ -46,7 +47,7 @@ class RuleRecords:
         self._started: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, as an ordered set
         self._lineages: dict[int, Lineage] = {}  # by play id
         self._claimed: dict[str, dict[tuple[str, ...], list[LedgerEntry]]] = {}
-        self._tainted_or_protected_in = cache(ledger.tainted_or_protected)
+        self._tainted_or_protected_in = cache(lambda scope: reads.view_for(scope).tainted_or_protected(scope))
         self._protections: dict[str, Protections] = {}
         self._tainted: dict[str, set[Key]] = {}
         self._entries: dict[str, Mapping[Key, LedgerEntry]] = {}

@@ -60,7 +60,7 @@ class SecretWrites:
         return tuple(sorted({*entry.secret, *markers}))
 
     def with_checked(
-        self, machine: str, entries: Iterable[LedgerEntry], has_checked: Callable[[Key, Claim], bool]
+        self, view: Ledger, machine: str, entries: Iterable[LedgerEntry], has_checked: Callable[[Key, Claim], bool]
     ) -> Iterable[Document]:
         """Return the documents which say that the stack's files on `machine` are checked (see `ledger.secret_runs`).
 
@@ -71,4 +71,4 @@ class SecretWrites:
             writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
             if writers and not any(has_checked(entry.key, claim) for claim in writers):
                 left_out.append(entry)
-        return with_stack_checked(self._ledger, machine, self._stack, left_out)
+        return with_stack_checked(view, machine, self._stack, left_out)

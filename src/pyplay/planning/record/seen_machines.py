@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.record.round_reads import RoundReads
     from pyplay.tasks.item_run import ItemRun
     from pyplay.transport.connection.base import ConnectionOptions
 
@@ -33,10 +33,10 @@ _CONNECTION_VARIABLES = "words"
 
 
 class SeenMachines:
-    """The machines that have answered this worker. `records` is true if the run writes to `ledger`."""
+    """The machines that have answered this worker. `records` is true if the run writes to the ledger."""
 
-    def __init__(self, ledger: Ledger, *, records: bool) -> None:
-        self._ledger = ledger
+    def __init__(self, reads: RoundReads, *, records: bool) -> None:
+        self._reads = reads
         self._records = records
         self._identities: dict[str, dict[tuple[str, str], dict[str, Any]]] = {}  # by name, then by `identity_key`
         self._replaced: set[str] = set()
@@ -64,7 +64,7 @@ class SeenMachines:
     def record_of(self, machine: str) -> Mapping[str, Any]:
         """Return the ledger's record of `machine`, which is empty if there is none."""
         with suppress(LedgerError):
-            return self._ledger.document(MACHINE, machine).body or {}
+            return self._reads.view_for(machine).document(MACHINE, machine).body or {}
         return {}
 
     def take_identities(self, names: Sequence[str], reports: Sequence[Report]) -> list[tuple[str, dict[str, Any]]]:

@@ -15,6 +15,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Ownership
+from pyplay.ledger.prefetch import each_scope
 from pyplay.planning.git import git_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
@@ -57,8 +58,9 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     causes = None
     acting_hosts = _hosts_acting_in_scopes(plan)
     # Skip the scopes whose entries may describe another machine than the one that has their name now.
-    for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
-        entries = reopened(ledger.entries(scope).values(), partial(remover.may_take_data, basis.stack))
+    scopes = _covered_scopes(remover, basis.stack, acting_hosts) - set(basis.void)
+    for scope, view in each_scope(ledger, sorted(scopes)):
+        entries = reopened(view.entries(scope).values(), partial(remover.may_take_data, basis.stack))
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries)
         found = _removals_in_scope(remover, in_scope, entries)
         if found:
@@ -96,6 +98,15 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
     )
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
+
+
+def _covered_scopes(remover: Remover, stack: str, acted_on: Collection[str]) -> set[str]:
+    """Return the scopes of `stack`, without the hosts outside `--limit` on which only their own tasks have claims."""
+    scopes = set(remover.ledger.scopes(stack))
+    if not remover.project.options.limit:
+        return scopes
+    excluded = {scope for scope in scopes if not (scope in acted_on or remover.covers_host(scope))}
+    return (scopes - excluded) | remover.ledger.with_claims_of_others(excluded)
 
 
 def _current_schedule(project: Project) -> Schedule:

@@ -1,0 +1,124 @@
+"""Turn a `Transaction` into SQL statements, which are sent together.
+
+This is the optimistic locking. A changed row is deleted and inserted again. It is deleted only if it still has the
+version that was read, and is inserted only if its key is free. Otherwise a statement does not have its `count`.
+"""
+
+# ruff: noqa: S608  # only constants are formatted into statements
+from __future__ import annotations
+
+import hashlib
+import os
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import INTENT
+from pyplay.ledger.model import Document, LedgerEntry
+from pyplay.ledger.store.database import ROWS, Row, Statement
+from pyplay.ledger.store.schema import MIGRATIONS
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from pyplay.ledger.codec import RowCodec
+    from pyplay.ledger.model import Transaction
+
+RAISE_VERSION = (
+    Statement(f"SELECT 1 FROM pyplay_schema WHERE version > {len(MIGRATIONS)}", count=0),
+    Statement(f"UPDATE pyplay_schema SET version = {len(MIGRATIONS)} WHERE version < {len(MIGRATIONS)}"),
+)
+"""Mark the database as holding this release's rows. It is a conflict if a newer release has written to it."""
+
+_MAX_NAME_LENGTH = 400  # characters; PostgreSQL cannot index much more
+_COUNT_WRITE = """
+    INSERT INTO pyplay_workspaces AS stored VALUES (?, ?, 1)
+    ON CONFLICT (workspace) DO UPDATE SET serial = stored.serial + 1"""
+_ADD_CHANGES = f"""
+    INSERT INTO pyplay_changes SELECT workspace, column1, serial, column2, column3
+    FROM (SELECT workspace, serial FROM pyplay_workspaces WHERE workspace = ?) AS own, (VALUES {ROWS}) AS added"""
+
+
+def statements_for(transaction: Transaction, workspace: str, codec: RowCodec) -> list[Statement]:
+    """Return the statements that write `transaction` to `workspace`."""
+    entries = [row for row in transaction.put if isinstance(row, LedgerEntry)]
+    # Each scope is listed under the stacks that have claims in it, and under the stack "".
+    stacks = {
+        (workspace, stack, entry.key.scope)
+        for entry in entries
+        for stack in ("", *(claim.stack for claim in entry.last_claims))
+    }
+    changes = [
+        (record.entry.run, position, dumps(codec.change(record))) for position, record in enumerate(transaction.changes)
+    ]
+    removed_blobs = [(workspace, digest) for digest in transaction.removed_blobs]
+    blobs = [(workspace, digest, blob) for digest, blob in transaction.blobs.items()]
+    return [
+        *RAISE_VERSION,
+        Statement(_COUNT_WRITE, (workspace, os.urandom(16).hex())),
+        *_entry_statements(transaction, workspace, codec),
+        *_document_statements(transaction, workspace),
+        Statement(f"INSERT INTO pyplay_stacks VALUES {ROWS} ON CONFLICT DO NOTHING", rows=list(stacks)),
+        Statement(_ADD_CHANGES, (workspace,), changes),
+        Statement(f"DELETE FROM pyplay_blobs WHERE (workspace, digest) IN {ROWS}", rows=removed_blobs),
+        Statement(f"INSERT INTO pyplay_blobs VALUES {ROWS} ON CONFLICT DO NOTHING", rows=blobs),
+    ]
+
+
+def _entry_statements(transaction: Transaction, workspace: str, codec: RowCodec) -> Iterator[Statement]:
+    old = [
+        (workspace, row.key.scope, row.key.kind, indexable(row.alias or row.key.identity), row.version)
+        for row in (*transaction.remove, *transaction.put)
+        if isinstance(row, LedgerEntry) and row.version
+    ]
+    new = [_entry_row(row, workspace, codec) for row in transaction.put if isinstance(row, LedgerEntry)]
+    yield _for_each(f"DELETE FROM pyplay_entries WHERE (workspace, scope, kind, name, version) IN {ROWS}", old)
+    yield _for_each(f"INSERT INTO pyplay_entries VALUES {ROWS} ON CONFLICT DO NOTHING", new)
+
+
+def _entry_row(entry: LedgerEntry, workspace: str, codec: RowCodec) -> Row:
+    name, body = codec.entry(entry)
+    if (indexed := indexable(name)) != name:
+        body["name"] = name
+    return workspace, entry.key.scope, entry.key.kind, indexed, entry.version + 1, dumps(body), ""
+
+
+def _document_statements(transaction: Transaction, workspace: str) -> Iterator[Statement]:
+    def stored(rows: Sequence[LedgerEntry | Document]) -> list[Row]:
+        return [
+            (workspace, row.kind, row.name, row.version) for row in rows if isinstance(row, Document) and row.version
+        ]
+
+    documents = [row for row in transaction.put if isinstance(row, Document)]
+    new = [(workspace, row.kind, row.name, _next_version(row), dumps(row.body)) for row in documents]
+    absent = [(workspace, row.kind, row.name) for row in transaction.unchanged if not row.version]
+    with_version = f"FROM pyplay_documents WHERE (workspace, kind, name, version) IN {ROWS}"
+    yield _for_each(f"SELECT 1 {with_version}", stored(transaction.unchanged))
+    yield Statement(f"SELECT 1 FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}", rows=absent, count=0)
+    yield _for_each(f"DELETE {with_version}", stored([*transaction.remove, *transaction.put]))
+    yield _for_each(f"INSERT INTO pyplay_documents VALUES {ROWS} ON CONFLICT DO NOTHING", new)
+
+
+def _next_version(document: Document) -> int:
+    """Return the version with which `document` is written.
+
+    Several applies may keep deleting and creating the intents of one delegate. If each new document had version 1, a
+    writer could take it for the one that it has read, and overwrite it.
+    """
+    if document.kind == INTENT and not document.version:
+        return int.from_bytes(os.urandom(6)) + 1
+    return document.version + 1
+
+
+def _for_each(text: str, rows: Sequence[Sequence[Any]]) -> Statement:
+    """Return the statement that must alter or select one row of the table for each of `rows`."""
+    return Statement(text, rows=rows, count=len(rows))
+
+
+def indexable(name: str) -> str:
+    """Return `name`, or its digest if the name is too long or unprintable for a database key.
+
+    Names come from hosts, so they can be anything.
+    """
+    if len(name) <= _MAX_NAME_LENGTH and name.isprintable() and not name.startswith("#"):
+        return name
+    return "#" + hashlib.sha256(name.encode("utf-8", "surrogatepass")).hexdigest()

@@ -1,0 +1,42 @@
+"""Read the ledger for all hosts that have started a task together in a worker, and not for one host at a time."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.prefetch import GROUP_SIZE, Entries, Selection, prefetched
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.ledger.store.sql import Ledger
+
+
+class RoundReads:
+    """Provides views of `ledger` that have the `entries` of a host and the record of its machine.
+
+    Use them only for what a worker reads once, when it first needs it.
+    """
+
+    def __init__(self, ledger: Ledger, entries: Entries) -> None:
+        self._ledger = ledger
+        self._entries = entries
+        self._round: Sequence[str] = ()  # the hosts that have started last
+        self._were_read: set[str] = set()
+        self._group: set[str] = set()  # the hosts that `_view` has. Only the latest view is kept, to save memory.
+        self._view = ledger
+
+    def begin(self, hosts: Sequence[str]) -> None:
+        """Note that `hosts` start a task."""
+        self._round = hosts
+
+    def view_for(self, scope: str) -> Ledger:
+        """Return the view through which to read `scope`."""
+        if scope in self._round and scope not in self._were_read:
+            unread = [str.__str__(host) for host in (scope, *self._round) if host not in self._were_read]
+            self._group = set(unread[: GROUP_SIZE + 1])
+            self._were_read |= self._group
+            records = {(MACHINE, name) for name in self._group}
+            self._view = prefetched(self._ledger, Selection(self._group, self._entries, documents=records))
+        return self._view if scope in self._group else self._ledger
