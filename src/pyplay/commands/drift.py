@@ -110,11 +110,7 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     unreported: dict[str, MachineState | DirectCallFailure] = {}
 
     def add_reports() -> None:
-        states = [answer for answer in unreported.values() if isinstance(answer, MachineState)]
-        trees = ledger.find([key for state in states for key in state.trees]).values()
-        selection = Selection(scopes={scope for machine in unreported for scope in scopes[machine]})
-        view = prefetched(ledger, selection, blobs=ledger.blobs(manifest_digests(trees)))
-        _note_secret_files(project, ledger, states)  # before accepting replaces the digests of the layouts
+        view = _prepare_reports(project, ledger, unreported, scopes)
         for machine, answer in unreported.items():
             machines[machine] = _machine_report(view, scopes[machine], answer, accepts=accepts)
             own_stacks = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
@@ -159,6 +155,17 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     if not_in_inventory and not (is_related and all(project.inventory.parsed.values())):
         return _document(machines, not_in_inventory, accepted=accepts) | {"complete": False}
     return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)
+
+
+def _prepare_reports(
+    project: Project, ledger: Ledger, answers: Mapping[str, object], scopes: Mapping[str, Sequence[str]]
+) -> Ledger:
+    """Return a view of `ledger` that has what the reports on `answers` need. `scopes` are those of each machine."""
+    states = [answer for answer in answers.values() if isinstance(answer, MachineState)]
+    _note_secret_files(project, ledger, states)  # before accepting replaces the digests of the layouts
+    trees = ledger.find([key for state in states for key in state.trees]).values()
+    selection = Selection(scopes={scope for machine in answers for scope in scopes[machine]})
+    return prefetched(ledger, selection, blobs=ledger.blobs(manifest_digests(trees)))
 
 
 def _note_secret_files(project: Project, ledger: Ledger, states: Collection[MachineState]) -> None:

@@ -22,6 +22,7 @@ from pyplay.ledger.documents import INTENT, MACHINE, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
+from pyplay.ledger.prefetch import Selection, prefetched
 from pyplay.ledger.resources.model import Attributes, Change, Resource
 from pyplay.ledger.writer import Writer, store_undo_data
 
@@ -77,6 +78,21 @@ def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], t
         transaction.put.append(replace(document, body=body))
     elif document.version:
         transaction.remove.append(document)
+
+
+def add(ledger: Ledger, reports: Iterable[Report], run: str) -> dict[str, Document]:
+    """Write an intent for each change among `reports`. Return their machines' records by name. Raises LedgerError."""
+    changing = [report for report in reports if report.resource.changes]
+    machines = {(MACHINE, report.claim.machine) for report in changing}
+    view = prefetched(ledger, Selection(documents=machines | {(INTENT, report.key.scope) for report in changing}))
+    records: dict[str, Document] = {}
+
+    def build_transaction() -> Transaction:
+        records.update({name: view.document(kind, name) for kind, name in machines})
+        return adding(view, changing, run)
+
+    update(view, build_transaction)
+    return records
 
 
 def adding(ledger: Ledger, reports: Sequence[Report], run: str) -> Transaction:

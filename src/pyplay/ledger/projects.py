@@ -33,7 +33,10 @@ def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
 
     A stack counts as unused if it has no resources and no apply is about to create any.
     """
-    projects: Sequence[str] = ledger.document(PROJECTS, stack).body or ()
+    return _if_in_use(ledger, stack, ledger.document(PROJECTS, stack).body or ())
+
+
+def _if_in_use(ledger: Ledger, stack: str, projects: Sequence[str]) -> Sequence[str]:
     if not projects or has_resources(ledger, stack):
         return projects
     from pyplay.ledger.intents import read  # noqa: PLC0415
@@ -44,9 +47,8 @@ def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
 
 def other_projects(ledger: Ledger, stack: str, project: str) -> Sequence[str]:
     """Return the projects that use `stack`. If `project` is one of them, return nothing instead."""
-    if project in (ledger.document(PROJECTS, stack).body or ()):
-        return ()
-    return projects_using(ledger, stack)
+    projects: Sequence[str] = ledger.document(PROJECTS, stack).body or ()
+    return () if project in projects else _if_in_use(ledger, stack, projects)
 
 
 def check_project(ledger: Ledger, stack: str, project: str, hint: str) -> None:
@@ -77,5 +79,5 @@ def _addition(ledger: Ledger, stack: str, projects: Sequence[str]) -> Transactio
     document = ledger.document(PROJECTS, stack)
     if set(projects) <= set(document.body or ()):
         return Transaction()
-    names = list(dict.fromkeys((*projects_using(ledger, stack), *projects)))
+    names = list(dict.fromkeys((*_if_in_use(ledger, stack, document.body or ()), *projects)))
     return Transaction(put=[replace(document, body=names[-_MAX_PROJECTS:])])

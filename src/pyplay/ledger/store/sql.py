@@ -88,12 +88,10 @@ class Ledger:
         The database searches the stored JSON text, so no entry is sent or decoded.
         """
         without_own_host = """replace(body, '"host":"' || scope || '"', '')"""
-        statement = f"SELECT DISTINCT scope FROM pyplay_entries WHERE {without_own_host} LIKE ?"
+        condition = f"{without_own_host} LIKE ? AND (workspace, scope) IN {ROWS}"
         rows = [(self.workspace, scope) for scope in scopes]
-        [found] = self.database.select(
-            [Statement(f"{statement} AND (workspace, scope) IN {ROWS}", ['%"host":%'], rows)]
-        )
-        return {scope for (scope,) in found}
+        statement = Statement(f"SELECT DISTINCT scope FROM pyplay_entries WHERE {condition}", ['%"host":%'], rows)
+        return {scope for (scope,) in self.database.select([statement])[0]}
 
     def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return all entries of a scope."""

@@ -84,9 +84,8 @@ def _entry_row(entry: LedgerEntry, workspace: str, codec: RowCodec) -> Row:
 
 def _document_statements(transaction: Transaction, workspace: str) -> Iterator[Statement]:
     def stored(rows: Sequence[LedgerEntry | Document]) -> list[Row]:
-        return [
-            (workspace, row.kind, row.name, row.version) for row in rows if isinstance(row, Document) and row.version
-        ]
+        existing = (row for row in rows if isinstance(row, Document) and row.version)
+        return [(workspace, row.kind, row.name, row.version) for row in existing]
 
     documents = [row for row in transaction.put if isinstance(row, Document)]
     new = [(workspace, row.kind, row.name, _next_version(row), dumps(row.body)) for row in documents]

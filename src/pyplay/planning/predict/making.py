@@ -24,6 +24,7 @@ from pyplay.language.playbook.addresses import SEPARATOR, spellings, stable_addr
 from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.machines import is_other_machine, known_machines
+from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.edit.editing import matches
@@ -280,8 +281,8 @@ class OtherStacks:
         entries = self._ledger.find(list(steps)) if steps else {}
         # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
         unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
-        for scope in {key.scope for key in unfound_parts}:
-            entries |= {key: entry for key, entry in self._ledger.entries(scope).items() if key in steps}
+        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}):
+            entries |= {key: entry for key, entry in view.entries(scope).items() if key in steps}
         for key, entry in entries.items():
             if any(claim.stack != self._stack for claim in entry.claims):
                 yield from ((step, entry) for step in steps[key].values())

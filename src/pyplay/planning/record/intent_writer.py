@@ -13,7 +13,7 @@ import asyncio
 from typing import TYPE_CHECKING
 
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, MACHINE, update
+from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.model import Document
 from pyplay.ledger.prefetch import Fetched, Selection, prefetched
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Transaction
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -54,7 +53,7 @@ class GroupCommit:
         if not changing:
             return
         if not (self._expects_no_intents(changing) and self._write_without_reading(changing)):
-            self._read_and_write(changing)
+            self._machines |= intents.add(self._ledger, changing, self._run)
         self._last_tasks.update({report.key.scope: report.claim.address for report in changing})
 
     def _expects_no_intents(self, reports: Sequence[Report]) -> bool:
@@ -76,14 +75,3 @@ class GroupCommit:
             self._shared_scopes.update(report.key.scope for report in reports)
             return False
         return True
-
-    def _read_and_write(self, reports: Sequence[Report]) -> None:
-        names = {(MACHINE, report.claim.machine) for report in reports}
-        names |= {(INTENT, report.key.scope) for report in reports}
-        view = prefetched(self._ledger, Selection(documents=names))
-
-        def transaction() -> Transaction:
-            self._machines |= {name: view.document(kind, name) for kind, name in names if kind == MACHINE}
-            return intents.adding(view, reports, self._run)
-
-        update(view, transaction)

@@ -16,7 +16,8 @@ from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.documents import update
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.prefetch import Fetched, Selection, prefetched
 from pyplay.planning.record.attachments import steps_of
 from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, is_of_play, name_digest, task_key
 from pyplay.run.resume.pending_store import NOTIFY, StoredHandlers
@@ -28,7 +29,6 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
     from pyplay.language.playbook.model import Task
-    from pyplay.ledger.model import Document
     from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
@@ -112,6 +112,7 @@ class LedgerHandlers:
         self._project = project
         self._opening = opening
         self._unsaved: defaultdict[str, dict[str, str | None]] = defaultdict(dict)  # by host; None deletes
+        self._written: dict[tuple[str, str], Document] = {}  # as they were stored, by kind and name
 
     @cached_property
     def _bodies(self) -> dict[str, dict[str, str]]:
@@ -172,16 +173,22 @@ class LedgerHandlers:
 
     def _write(self) -> None:
         with self._opening() as (ledger, stack):
+            move_pending(ledger, self._moves)
+            changes = {(PENDING, name_digest(stack) + host): each for host, each in self._unsaved.items()}
+            # An apply writes after many tasks. What it wrote last need not be read: a wrong version is a conflict.
+            known = Fetched({}, {}, self._written) if changes.keys() <= self._written.keys() else None
+            view = prefetched(ledger, Selection(documents=changes), rows=known)
+            written: dict[tuple[str, str], Document] = {}
 
             def transaction() -> Transaction:
-                documents: list[Document] = []
-                for host, changes in self._unsaved.items():
-                    old = ledger.document(PENDING, name_digest(stack) + host)
-                    documents.append(replace(old, body=_changed(old.body, changes)))
-                return _writing(documents)
+                old = {name: view.document(*name) for name in changes}
+                new = {name: replace(old[name], body=_changed(old[name].body, changes[name])) for name in changes}
+                for name, each in new.items():
+                    written[name] = replace(each, version=each.version + 1) if each.body else Document(*name)
+                return _writing(list(new.values()))
 
-            move_pending(ledger, self._moves)
-            update(ledger, transaction)
+            update(view, transaction)
+        self._written |= written
         self._unsaved.clear()
 
 
@@ -255,4 +262,5 @@ def _changed(body: dict[str, str] | None, changes: dict[str, str | None]) -> dic
 def _writing(documents: Sequence[Document]) -> Transaction:
     """Return the transaction that stores `documents`, and deletes those that have become empty."""
     emptied = [document for document in documents if document.version and not document.body]  # 0 if it is not stored
-    return Transaction(put=[document for document in documents if document.body], remove=[*emptied])
+    absent = [document for document in documents if not (document.version or document.body)]
+    return Transaction(put=[document for document in documents if document.body], remove=[*emptied], unchanged=absent)

@@ -39,7 +39,7 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.prefetch import Selection, in_groups, prefetched
+from pyplay.ledger.prefetch import Selection, in_groups, prefetched, with_documents
 from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.record.attachments import notes_of, reads_of
 
@@ -333,6 +333,10 @@ class ReadRecords:
         self._of_scope = cache(self._load_scope)
         self._reads = cache(self._load_reads)
         self._tasks = cache(self._load_tasks)
+
+    def expect(self, stack: str, scopes: Iterable[str]) -> None:
+        """Read the records of `stack` in `scopes` together, as soon as one of them is needed."""
+        self._ledger = with_documents(self._ledger, RENEWALS, (dumps([stack, scope]) for scope in scopes))
 
     def of(self, entry: LedgerEntry, claim: Claim) -> ReadRecord | None:
         """Return the record of `claim`. There is none if it was imported, or made by a release before 0.4."""

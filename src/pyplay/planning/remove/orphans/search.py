@@ -59,6 +59,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     acting_hosts = _hosts_acting_in_scopes(plan)
     # Skip the scopes whose entries may describe another machine than the one that has their name now.
     scopes = _covered_scopes(remover, basis.stack, acting_hosts) - set(basis.void)
+    coverage.records.expect(basis.stack, scopes)
     for scope, view in each_scope(ledger, sorted(scopes)):
         entries = reopened(view.entries(scope).values(), partial(remover.may_take_data, basis.stack))
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries)
