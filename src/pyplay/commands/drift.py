@@ -18,10 +18,12 @@ from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.locks import conflicting_locks, describe, locks_of_others, scope_lock
+from pyplay.ledger.lock_names import conflicting_locks, scope_lock
+from pyplay.ledger.locks import describe, locks_of_others
 from pyplay.ledger.model import SECRET_TEXT, LedgerEntry, Transaction
-from pyplay.ledger.prefetch import GROUP_SIZE, Selection, prefetched
+from pyplay.ledger.prefetch import GROUP_SIZE, prefetched
 from pyplay.ledger.readings import expected_state, manifest_digests
+from pyplay.ledger.selection import Selection
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts

@@ -17,7 +17,8 @@ from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.errors import LockedError
-from pyplay.ledger.locks import scope_lock
+from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.locks import busy_warning, running_elsewhere
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.model.removals import Orphans, Removal, by_scope
 from pyplay.planning.record.opening import locks_of, open_ledger
@@ -94,6 +95,7 @@ def report_unsettled(remover: Remover, stack: str, run: str = "") -> int:
     names = join_names([f"{describe(entry)} on {entry.key.scope}" for entry in entries])
     remover.print_line(f"Not reverted, because the outcome of an apply is unknown: {names}.")
     remover.print_line("Repeat this command when that apply has ended and the host answers.")
+    remover.print_line(remover.forget_hint({entry.key.scope for entry in entries}))
     return FAILED
 
 
@@ -119,6 +121,10 @@ def lock_scopes(
     with locks_of(remover.project, remover.ledger, f"{operation} {stack}") as locks:
         if takes:
             locks.take([scope_lock(scope) for scope in covered])
+        elif holders := running_elsewhere(remover.ledger, covered):
+            remover.project.warn(
+                busy_warning(holders, "that command is still running, so this preview may be outdated")
+            )
         yield covered
 
 

@@ -100,6 +100,11 @@ class RowCodec:
         stored, secret = json.loads(blob)
         return self._decrypt_values(stored, secret), secret
 
+    def usable_arguments(self, blob: bytes) -> dict[str, Any] | None:
+        """Return the arguments of a blob, or None if one of them cannot be decrypted."""
+        arguments, _ = self.read_arguments(blob)
+        return None if any(isinstance(value, Unreadable) for value in arguments.values()) else arguments
+
     def content(self, data: bytes, in_clear: bytes = b"") -> tuple[str, bytes]:
         """Encrypt the undo data `data`, and return its digest and blob.
 

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.state import timed_name
 from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import ConflictError
-from pyplay.ledger.locks import now
-from pyplay.ledger.model import Document
+from pyplay.ledger.locks import now, process_name
+from pyplay.ledger.model import INTENT_KIND, Document
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -34,7 +34,7 @@ The key `words` holds the connection variables with which the machine was reache
 VOID = "void"
 """One document per replaced machine, with its record as `machine`, and the `entries` that were set aside."""
 
-INTENT = "intent"
+INTENT = INTENT_KIND
 """One document per scope, with the changes that an apply was about to make and has not yet confirmed."""
 
 PROJECTS = "projects"
@@ -94,6 +94,7 @@ _ATTEMPTS = 20
 def new_run(stack: str, operation: str, name: str = "", **more: str) -> Document:
     """Return the document for a run that begins now. Without a `name`, it gets a new one."""
     body = {"stack": stack, "operation": operation, "who": who_am_i(), "began": now(), **more}
+    body["process"] = process_name()
     return Document(RUN, name or timed_name(), body)
 
 

@@ -22,8 +22,9 @@ from pyplay.ledger.documents import INTENT, MACHINE, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
-from pyplay.ledger.prefetch import Selection, prefetched
+from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.resources.model import Attributes, Change, Resource
+from pyplay.ledger.selection import Selection
 from pyplay.ledger.writer import Writer, store_undo_data
 
 if TYPE_CHECKING:

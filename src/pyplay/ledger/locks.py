@@ -13,12 +13,14 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import LedgerError, LockedError, abridged
-from pyplay.ledger.model import WORKSPACE, Holder
+from pyplay.ledger.lock_names import scope_lock, shown_name
+from pyplay.ledger.model import Holder
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping
 
     from pyplay.ledger.store.sql import Ledger
 
@@ -26,40 +28,8 @@ if TYPE_CHECKING:
 LEASE = 120.0
 """The seconds after which an unresponsive controller's locks expire."""
 
-_RESOURCE = "resource "
 _POLL_SECONDS = 0.2
 _SUSPENDED_SECONDS = 1.0  # if the renewing thread misses its turns for this long, the process was suspended
-
-
-def scope_lock(scope: str) -> str:
-    """Return the name of the lock for `scope`."""
-    return f"host {scope}"
-
-
-def resource_lock(scope: str, digest: str) -> str:
-    """Return the name of the lock for one resource in `scope`, which is known by a `digest`."""
-    return f"{_RESOURCE}{digest} {scope_lock(scope)}"
-
-
-def conflicting_locks(names: Collection[str], held: Mapping[str, Holder]) -> dict[str, Holder]:
-    """Return those of the `held` locks that conflict with one of `names`.
-
-    A lock conflicts with itself and with the workspace's. The lock for a resource also conflicts with its scope's.
-    """
-    if WORKSPACE in names:
-        return dict(held)
-    wanted = {*names, WORKSPACE}
-    enclosing = set(map(_enclosing_lock, names))
-    return {
-        name: holder
-        for name, holder in held.items()
-        if name in wanted or name in enclosing or _enclosing_lock(name) in wanted
-    }
-
-
-def _enclosing_lock(name: str) -> str:
-    """For the lock of a resource, return that of its scope. Return any other `name` as it is."""
-    return name.removeprefix(_RESOURCE).partition(" ")[2] if name.startswith(_RESOURCE) else name
 
 
 def locks_of_others(ledger: Ledger) -> dict[str, Holder]:
@@ -67,6 +37,23 @@ def locks_of_others(ledger: Ledger) -> dict[str, Holder]:
     locks = ledger.locks()
     running = {holder for holder in set(locks.values()) if not (is_dead(holder) or is_this_process(holder))}
     return {name: holder for name, holder in locks.items() if holder in running}
+
+
+def running_elsewhere(ledger: Ledger, hosts: Iterable[str]) -> dict[str, Holder]:
+    """Return those of `hosts` that another process has locked, each with that process. Raises LedgerError."""
+    locks = locks_of_others(ledger)
+    return {host: locks[scope_lock(host)] for host in hosts if scope_lock(host) in locks}
+
+
+def busy_warning(holders: Mapping[str, Holder], consequence: str) -> Diagnostic:
+    """Return the warning that hosts are locked by these `holders`."""
+    message = describe({scope_lock(host): holder for host, holder in holders.items()})
+    return Diagnostic("ledger-locked", message, help=consequence, severity=Severity.WARNING)
+
+
+def process_name(holder: Holder | None = None) -> str:
+    """Return what identifies the process of `holder`, or this process, among all controllers."""
+    return f"{holder.space} {holder.pid}" if holder else f"{_pid_namespace()} {os.getpid()}"
 
 
 def now() -> str:
@@ -194,15 +181,9 @@ class Locks:
 def describe(locks: Mapping[str, Holder]) -> str:
     """Describe the holder of the first of `locks`, and the other locks that it holds."""
     holder = locks[min(locks)]
-    names = {_shown_name(name) for name, other in locks.items() if other == holder}
+    names = {shown_name(name) for name, other in locks.items() if other == holder}
     who = f"{holder.who} (process {holder.pid})"
     return f"{who} has locked {abridged(list(names))} for `{holder.operation}` since {holder.since}"
-
-
-def _shown_name(name: str) -> str:
-    if name == WORKSPACE:
-        return "the workspace"
-    return f"resources on {_enclosing_lock(name)}" if name.startswith(_RESOURCE) else name
 
 
 def is_this_process(holder: Holder) -> bool:

@@ -62,6 +62,8 @@ ACTION = "action"
 Its identity is the module, its `needs` are the paths that it names, and its attributes say whether it has `reported` a
 change, and whether it `restarts` something.
 """
+INTENT_KIND = "intent"
+"""See `documents.INTENT`."""
 WORKSPACE = "*"
 """The name of the lock on a whole workspace. It conflicts with every other lock."""
 

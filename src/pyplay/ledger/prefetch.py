@@ -9,15 +9,13 @@ through it, so it also works in `documents.update`.
 
 from __future__ import annotations
 
-from enum import Enum, auto
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
-from pyplay.ledger.model import Unreadable
+from pyplay.ledger.selection import Entries, Fetched, Selection
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping
 
-    from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import Document, Key, LedgerEntry, Transaction
     from pyplay.ledger.store.sql import Ledger
 
@@ -25,31 +23,6 @@ T = TypeVar("T")
 
 GROUP_SIZE = 50
 """How many scopes are read together. This limits the memory that a large fleet needs."""
-
-
-class Entries(Enum):
-    """Which entries of a scope are read: those of `Ledger.entries`, `named_entries` or `tainted_or_protected`."""
-
-    ALL = auto()
-    NAMED = auto()
-    TAINTED_OR_PROTECTED = auto()
-
-
-class Selection(NamedTuple):
-    """What to read: the `entries` of `scopes`, the entries with `keys`, and `documents` by kind and name."""
-
-    scopes: Collection[str] = ()
-    entries: Entries = Entries.ALL
-    keys: Collection[Key] = ()
-    documents: Collection[tuple[str, str]] = ()
-
-
-class Fetched(NamedTuple):
-    """The rows of a `Selection`. A key without an entry has None. A missing document has version 0."""
-
-    scopes: Mapping[str, dict[Key, LedgerEntry]]
-    keys: Mapping[Key, LedgerEntry | None]
-    documents: Mapping[tuple[str, str], Document]
 
 
 def prefetched(
@@ -88,19 +61,6 @@ def in_groups(values: Iterable[T]) -> Iterator[list[T]]:
     listed = list(values)
     for start in range(0, len(listed), GROUP_SIZE):
         yield listed[start : start + GROUP_SIZE]
-
-
-def arguments_in(blob: bytes | None, codec: RowCodec) -> dict[str, Any] | None:
-    """Return the module arguments in `blob`, or None if it is missing or cannot be decrypted."""
-    if blob is None:
-        return None
-    arguments, _ = codec.read_arguments(blob)
-    return None if any(isinstance(value, Unreadable) for value in arguments.values()) else arguments
-
-
-def content_in(blob: bytes | None, codec: RowCodec) -> bytes | None:
-    """Return the undo data in `blob`, or None if it is missing or cannot be decrypted."""
-    return None if blob is None else codec.read_content(blob)
 
 
 class _View:
@@ -157,12 +117,12 @@ class _View:
 
     def arguments(self, digest: str) -> dict[str, Any] | None:
         if digest in self._blobs:
-            return arguments_in(self._blobs[digest], self._ledger.codec)
+            return self._ledger.codec.usable_arguments(self._blobs[digest])
         return self._ledger.arguments(digest)
 
     def content(self, digest: str) -> bytes | None:
         if digest in self._blobs:
-            return content_in(self._blobs[digest], self._ledger.codec)
+            return self._ledger.codec.read_content(self._blobs[digest])
         return self._ledger.content(digest)
 
     def write(self, transaction: Transaction) -> None:

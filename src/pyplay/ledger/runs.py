@@ -7,11 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.documents import MOVES, RUN, update
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.locks import locks_of_others, process_name
+from pyplay.ledger.model import Holder, Transaction
 from pyplay.ledger.moves import Move
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
@@ -24,6 +25,7 @@ class RunRecord:
     Attributes:
         operation: `run`, `apply`, `prune`, `destroy`, `undo` or the like.
         project, directory: Its `origin_of_run`. None if the release has not recorded that.
+        process: Identifies its process, which holds its locks (see `locks.process_name`). Empty before release 0.9.
         ended: When it has ended, or "" if it has not.
         seen: By host, the number of tasks that have run.
         changed: The number of resources that it has changed. None until it ends.
@@ -51,6 +53,7 @@ class RunRecord:
     began: str = ""
     project: str | None = None
     directory: str | None = None
+    process: str = ""
     ended: str = ""
     seen: Mapping[str, int] = field(default_factory=dict[str, int])
     changed: int | None = None
@@ -100,6 +103,19 @@ def read_runs(ledger: Ledger) -> list[RunRecord]:
 def read_run(ledger: Ledger, name: str) -> RunRecord:
     """Return the run `name`, which must exist."""
     return _record_of(ledger.document(RUN, name))
+
+
+def holders_of_running(ledger: Ledger, runs: Iterable[RunRecord]) -> dict[str, Holder]:
+    """Return the lock holder of each of `runs` that is still running, by the run's name."""
+    unfinished = [run for run in runs if not run.ended]
+    holders = set(locks_of_others(ledger).values()) if unfinished else set[Holder]()
+    # A long-lived process may have left an earlier run unfinished.
+    return {
+        run.name: holder
+        for run in unfinished
+        for holder in holders
+        if run.process == process_name(holder) and holder.since <= run.began
+    }
 
 
 def amended(ledger: Ledger, name: str, **fields: Any) -> Document:

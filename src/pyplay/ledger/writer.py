@@ -43,11 +43,12 @@ from pyplay.ledger.model import (
     Ownership,
     Transaction,
 )
-from pyplay.ledger.prefetch import Selection, content_in, prefetched
+from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
+from pyplay.ledger.selection import Selection
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -338,9 +339,8 @@ class Writer:
         """Return the undo data with this `digest`, which may still be unwritten. It is empty if it is unreadable."""
         if digest in transaction.blobs:
             return json.loads(self._ledger.codec.read_content(transaction.blobs[digest]) or "{}")
-        if not digest:
-            return {}
-        stored = content_in(self._undo_blobs.get(digest) or self._ledger.blob(digest), self._ledger.codec)
+        blob = self._undo_blobs.get(digest) or (self._ledger.blob(digest) if digest else None)
+        stored = self._ledger.codec.read_content(blob) if blob else None
         if not stored:
             return {}
         return with_references(self._ledger.codec, json.loads(stored), transaction)

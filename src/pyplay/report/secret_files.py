@@ -65,7 +65,7 @@ class SecretFiles:
     def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
         from pyplay.ledger.documents import SECRET_RUNS  # noqa: PLC0415  # only beside a ledger
-        from pyplay.ledger.prefetch import arguments_in, each_scope  # noqa: PLC0415
+        from pyplay.ledger.prefetch import each_scope  # noqa: PLC0415
         from pyplay.ledger.secret_runs import content_claims, unread_files  # noqa: PLC0415
 
         new_scopes = set(scopes) - self.scopes_read
@@ -93,7 +93,7 @@ class SecretFiles:
                 if entry.key.kind == "path" and isinstance(digest := (entry.attributes or {}).get("content"), str):
                     self._layouts[digest] = entry.layout
         for digest, blob in ledger.blobs({*unread_calls, *secret_calls}).items():
-            path = path_in(arguments_in(blob, ledger.codec) or {})
+            path = path_in(ledger.codec.usable_arguments(blob) or {})
             if path and digest in unread_calls:
                 self._unread[path] = unread_calls[digest]
             if digest in secret_calls:

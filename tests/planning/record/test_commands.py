@@ -16,7 +16,8 @@ from postgres import server
 from starts import path_with_pyplay
 
 from pyplay.base.source.vault import VaultSecret, encrypt
-from pyplay.ledger.locks import Locks, scope_lock
+from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.locks import Locks
 
 DOCUMENT = Path(__file__).parents[3] / "docs/guides/ledger.md"
 SECRETS = """

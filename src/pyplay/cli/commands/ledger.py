@@ -26,7 +26,7 @@ from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe
 from pyplay.ledger.moves import move_of
-from pyplay.ledger.runs import read_runs
+from pyplay.ledger.runs import holders_of_running, read_runs
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
 from pyplay.planning.edit import editing
@@ -128,6 +128,8 @@ def show(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool
 def applied_runs(project: Project, ledger: Ledger) -> list[Document]:
     """Return the runs of the project's stack, or of all stacks, as `runs applied --json` has them."""
     check_workspace(ledger)
+    runs = [run for run in read_runs(ledger) if project.request.stack in (None, run.stack)]
+    holders = holders_of_running(ledger, runs)
     return with_run_keys([
         {
             "id": run.name,
@@ -136,15 +138,17 @@ def applied_runs(project: Project, ledger: Ledger) -> list[Document]:
             "kind": run.operation,
             "stack": run.stack,
             "changed": (run.changed or 0) if run.ended else None,
+            "lock": holders[run.name].id if run.name in holders else None,
         }
-        for run in read_runs(ledger)
-        if project.request.stack in (None, run.stack)
+        for run in runs
     ])  # fmt: skip
 
 
 def run_line(run: Document) -> str:
     """Return one of the `applied_runs` as text."""
     outcome = "unfinished" if run["changed"] is None else f"{run['changed']} changed"
+    if run["lock"]:
+        outcome = f"running, holds the lock {run['lock']}"
     return one_line(f"{run['id']}  {run['kind']} {run['stack']}  {run['user']}  {outcome}")
 
 

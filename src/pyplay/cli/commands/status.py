@@ -69,6 +69,10 @@ def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **par
         )
         return 0
     status = status_of(project, wanted)
+    if any("unfinished" in row["states"] for row in status["rows"]) and project.has_ledger():
+        from pyplay.commands.running_applies import add_locks  # noqa: PLC0415  # the status rarely needs the ledger
+
+        add_locks(project, status["rows"])
     text = _text(status, "json" if as_json else form, is_coloured=output == "-")
     write_out(output, text)
     if not status["complete"]:

@@ -16,8 +16,8 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_proven, merged, renamed
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
-from pyplay.ledger.prefetch import Fetched, Selection
 from pyplay.ledger.projects import move_projects
+from pyplay.ledger.selection import Fetched, Selection
 from pyplay.ledger.store.sql import Ledger
 
 if TYPE_CHECKING:

@@ -19,9 +19,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError
-from pyplay.ledger.locks import conflicting_locks
+from pyplay.ledger.lock_names import conflicting_locks
 from pyplay.ledger.model import WATCHES, ChangeRecord, Document, Holder, Key, LedgerEntry
-from pyplay.ledger.prefetch import Entries, Fetched, Selection, arguments_in, content_in
+from pyplay.ledger.selection import Entries, Fetched, Selection
 from pyplay.ledger.store.database import ROWS, Row, Statement
 from pyplay.ledger.store.schema import check_version
 from pyplay.ledger.store.sqlite import Sqlite
@@ -144,11 +144,13 @@ class Ledger:
 
     def arguments(self, digest: str) -> dict[str, Any] | None:
         """Return the module arguments with this `digest`, or None if they are missing or cannot be decrypted."""
-        return arguments_in(self.blob(digest), self.codec)
+        blob = self.blob(digest)
+        return None if blob is None else self.codec.usable_arguments(blob)
 
     def content(self, digest: str) -> bytes | None:
         """Return the saved undo data with this `digest`, or None if it is missing or cannot be decrypted."""
-        return content_in(self.blob(digest), self.codec)
+        blob = self.blob(digest)
+        return None if blob is None else self.codec.read_content(blob)
 
     def changes(self, run: str) -> list[ChangeRecord]:
         """Return what a run changed, in order."""

@@ -12,8 +12,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import INTENT
-from pyplay.ledger.model import Document, LedgerEntry
+from pyplay.ledger.model import INTENT_KIND, Document, LedgerEntry
 from pyplay.ledger.store.database import ROWS, Row, Statement
 from pyplay.ledger.store.schema import MIGRATIONS
 
@@ -103,7 +102,7 @@ def _next_version(document: Document) -> int:
     Several applies may keep deleting and creating the intents of one delegate. If each new document had version 1, a
     writer could take it for the one that it has read, and overwrite it.
     """
-    if document.kind == INTENT and not document.version:
+    if document.kind == INTENT_KIND and not document.version:
         return int.from_bytes(os.urandom(6)) + 1
     return document.version + 1
 

@@ -20,7 +20,8 @@ from pyplay.base.user import who_am_i
 from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
-from pyplay.ledger.locks import Locks, now, resource_lock, scope_lock
+from pyplay.ledger.lock_names import resource_lock, scope_lock
+from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import CONTROLLER, Document, Transaction
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.store.trimming import trim

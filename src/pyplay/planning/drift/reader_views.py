@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import MACHINE
-from pyplay.ledger.prefetch import Fetched, Selection, argument_digests, in_groups, prefetched, with_documents
+from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
 from pyplay.ledger.readings import manifest_digests
+from pyplay.ledger.selection import Fetched, Selection
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

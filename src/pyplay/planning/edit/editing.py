@@ -15,7 +15,7 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.locks import scope_lock
+from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.store import dump

@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.ledger import machines
 from pyplay.ledger.documents import update
-from pyplay.ledger.locks import Locks, scope_lock
+from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.writer import Writer

@@ -23,6 +23,7 @@ from pyplay.base.source import inputs
 from pyplay.language.playbook.addresses import SEPARATOR, spellings, stable_address
 from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.location import path_in_project
+from pyplay.ledger.locks import busy_warning, running_elsewhere
 from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.declarations import own_declarations
@@ -197,6 +198,8 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         plan = _run_planning(
             project, console, playbooks, tracker, owed, trace=trace if has_entries else None, standing=standing
         )
+        if holders := running_elsewhere(ledger, plan.hosts):
+            project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
         debts = {host: debts[host] for host in plan.hosts if host in debts}
         ended = ended_units(project, ledger, debts)
         plan = replace(plan, debts={host: tuple(each for each in debts[host] if each not in ended) for host in debts})

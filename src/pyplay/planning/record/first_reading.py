@@ -15,8 +15,9 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply
-from pyplay.ledger.prefetch import Entries, each_scope
+from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.readings import Reading, changed_files, manifest_of, unread_paths
+from pyplay.ledger.selection import Entries
 from pyplay.planning.calls.direct_calls import call_hosts
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.reader_views import views_for

@@ -12,7 +12,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.ledger.locks import busy_warning
 from pyplay.ledger.projects import other_projects
+from pyplay.planning.record.hosts import hosts_of
 from pyplay.planning.record.opening import open_ledger, project_of, stack_of
 from pyplay.planning.record.pending_handlers import LedgerHandlers
 from pyplay.run.patience import without_hanging
@@ -33,11 +35,15 @@ class OptionalLedgerHandlers(LedgerHandlers):
     def _read(self) -> dict[str, dict[str, str]]:
         project = self._project
         try:
-            return without_hanging(project, project.settings.ledger_url, self._read_if_ours)
+            pending = without_hanging(project, project.settings.ledger_url, self._read_if_ours)
         except AuthorError as error:
             if project.request.run_pending_handlers or project.settings.run_pending_handlers:
                 self._warn(f"the handlers that applies have left pending are unknown: {error}")
             return {}
+        busy = hosts_of(project) & self.running.keys() if self.running and not project.caller.core_form else ()
+        if holders := {host: self.running[host] for host in busy}:
+            project.warn(busy_warning(holders, "that command is still running, and may change the same resources"))
+        return pending
 
     def _read_if_ours(self) -> dict[str, dict[str, str]]:
         project = self._project

@@ -18,7 +18,8 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.intents import read, store
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.prefetch import Selection, prefetched
+from pyplay.ledger.prefetch import prefetched
+from pyplay.ledger.selection import Selection
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

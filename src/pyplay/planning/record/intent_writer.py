@@ -16,7 +16,8 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.model import Document
-from pyplay.ledger.prefetch import Fetched, Selection, prefetched
+from pyplay.ledger.prefetch import prefetched
+from pyplay.ledger.selection import Fetched, Selection
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

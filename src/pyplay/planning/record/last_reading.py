@@ -26,9 +26,10 @@ from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import SECRET_RUNS, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
-from pyplay.ledger.prefetch import Entries, Selection, each_scope, in_groups, prefetched
+from pyplay.ledger.prefetch import each_scope, in_groups, prefetched
 from pyplay.ledger.readings import Reading, expected_state, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.selection import Entries, Selection
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.planning.drift.differences import Override

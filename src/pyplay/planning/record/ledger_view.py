@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.machines import bindings_of
-from pyplay.ledger.prefetch import Entries
+from pyplay.ledger.selection import Entries
 from pyplay.ledger.user_directories import user_directories
 from pyplay.planning.model.reports import action_report, reports_of
 from pyplay.planning.record.attachments import LedgerNotes

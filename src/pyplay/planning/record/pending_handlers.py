@@ -16,8 +16,10 @@ from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.documents import update
-from pyplay.ledger.model import Document, Transaction
-from pyplay.ledger.prefetch import Fetched, Selection, prefetched
+from pyplay.ledger.locks import running_elsewhere
+from pyplay.ledger.model import Document, Holder, Transaction
+from pyplay.ledger.prefetch import prefetched
+from pyplay.ledger.selection import Fetched, Selection
 from pyplay.planning.record.attachments import steps_of
 from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, is_of_play, name_digest, task_key
 from pyplay.run.resume.pending_store import NOTIFY, StoredHandlers
@@ -113,6 +115,7 @@ class LedgerHandlers:
         self._opening = opening
         self._unsaved: defaultdict[str, dict[str, str | None]] = defaultdict(dict)  # by host; None deletes
         self._written: dict[tuple[str, str], Document] = {}  # as they were stored, by kind and name
+        self.running: dict[str, Holder] = {}  # by host, another process whose entries were omitted when they were read
 
     @cached_property
     def _bodies(self) -> dict[str, dict[str, str]]:
@@ -131,7 +134,11 @@ class LedgerHandlers:
         prefix = name_digest(stack)
         documents = ledger.documents(PENDING, "" if self._moves else prefix)  # a move may bring in another stack's
         bodies = _moved(documents, self._moves)
-        return {name.removeprefix(prefix): body for name, body in bodies.items() if name.startswith(prefix)}
+        by_host = {name.removeprefix(prefix): body for name, body in bodies.items() if name.startswith(prefix)}
+        # A running apply records each action as cut off until it answers, and it runs its own handlers.
+        holders = running_elsewhere(ledger, by_host) if by_host else {}
+        self.running = {host: holder for host, holder in holders.items() if holder.stack == stack}
+        return {host: body for host, body in by_host.items() if host not in self.running}
 
     def hosts(self) -> list[str]:
         """Return the hosts that may have pending handlers."""

@@ -39,7 +39,8 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.prefetch import Selection, in_groups, prefetched, with_documents
+from pyplay.ledger.prefetch import in_groups, prefetched, with_documents
+from pyplay.ledger.selection import Selection
 from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.record.attachments import notes_of, reads_of
 

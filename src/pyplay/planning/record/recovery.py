@@ -15,7 +15,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
-from pyplay.ledger.locks import locks_of_others, scope_lock
+from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.locks import locks_of_others
 from pyplay.planning.calls.direct_calls import call_hosts
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import StateReader

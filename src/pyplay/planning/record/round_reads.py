@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import MACHINE
-from pyplay.ledger.prefetch import GROUP_SIZE, Entries, Selection, prefetched
+from pyplay.ledger.prefetch import GROUP_SIZE, prefetched
+from pyplay.ledger.selection import Entries, Selection
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

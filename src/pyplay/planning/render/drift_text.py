@@ -29,6 +29,7 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
     "gone": ("-", "diff-", " is gone"),
     "appeared": ("+", "diff+", " has reappeared"),
 }
+_HOW_TO_FORGET = "If a host is permanently gone, remove its records with `pyplay ledger forget 'HOST:*'`."
 _HOW_TO_ACCEPT = "To accept changes that no apply corrects, run `pyplay drift --accept`."
 
 
@@ -49,6 +50,8 @@ def write_paragraphs(document: JsonObject, output: Output) -> list[str]:
     sections.write(texts)
     if others := document["not_in_inventory"]:
         output.line(one_line(f"In the ledger, but not in the inventory: {sections.names.of(others)}"))
+    if others or any(result["status"] == "unreachable" for result in document["hosts"].values()):
+        output.line(_HOW_TO_FORGET)
     if document.get("hides_old_text"):
         output.line(HOW_TO_REVEAL)
     if document["totals"]["drifted"] and not document["accepted"]:

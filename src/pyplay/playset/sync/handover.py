@@ -22,7 +22,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
-from pyplay.ledger.locks import Locks, scope_lock
+from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Transaction
 from pyplay.playset.sync.store import is_released, stored_member
 

@@ -15,7 +15,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.documents import PROJECTS, update
 from pyplay.ledger.errors import ConflictError, LedgerError
-from pyplay.ledger.locks import Locks, scope_lock
+from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move
 from pyplay.ledger.projects import has_resources

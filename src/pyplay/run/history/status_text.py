@@ -89,10 +89,17 @@ def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
     return tuple(cells.values())
 
 
+def _unfinished_note(run: Document) -> str:
+    """Say whether `run` is still running. Only for an apply, the ledger's locks show that."""
+    if "lock" not in run:
+        return "still running, or ended without a report"
+    return f"still running, holds the lock {run['lock']}" if run["lock"] else "ended without a report"
+
+
 def notes(row: Document) -> Iterator[str]:
     """Yield what is outstanding on the host of `row`."""
     if "unfinished" in row["states"]:
-        yield "still running, or ended without a report"
+        yield _unfinished_note(row["last_run"] or {})
     if row["cause"]:
         yield _cause_note(row)
     if row["locked_out"]:

@@ -35,6 +35,9 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.store.sql import Ledger
 
+UNREACHABLE = "the host is unreachable"
+"""The reason of a removal that has failed because of that."""
+
 
 def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
     """Return the keys of the resources that, according to the host, still need the resource of `removal`.

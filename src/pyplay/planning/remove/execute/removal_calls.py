@@ -41,7 +41,7 @@ from pyplay.planning.remove.common.rules import bare_name
 from pyplay.planning.remove.common.undo_data import undo_data_of
 from pyplay.planning.remove.execute.by_module import ModuleUndo, failure
 from pyplay.planning.remove.execute.lockout import may_grant_sudo, with_lockouts
-from pyplay.planning.remove.execute.outcomes import save_changes, transaction_of
+from pyplay.planning.remove.execute.outcomes import UNREACHABLE, save_changes, transaction_of
 from pyplay.planning.remove.execute.trust import safe_route, untrusted_creator
 from pyplay.planning.remove.execute.undo_module import (
     arguments_for,
@@ -156,7 +156,7 @@ class RemovalCall:
                 try:
                     answers = await self._remove_with_actions(connect, removals, items)
                 except HostUnreachable as error:
-                    return [*outcomes, replace(failure({"msg": error}), reason="the host is unreachable")]
+                    return [*outcomes, replace(failure({"msg": error}), reason=UNREACHABLE)]
                 except (AuthorError, BadResourceError, BecomeError, RunnerError) as error:
                     answers = [failure({"msg": error})] * len(removals)
                 outcomes += answers

@@ -10,6 +10,7 @@ connects to its server.
 
 from __future__ import annotations
 
+import shlex
 from collections import Counter
 from contextlib import contextmanager, nullcontext
 from functools import partial
@@ -37,7 +38,7 @@ from pyplay.planning.remove.common.replicated import Replicas
 from pyplay.planning.remove.common.rules import rule_of
 from pyplay.planning.remove.common.selection import removal_command
 from pyplay.planning.remove.execute.history_steps import HistorySteps
-from pyplay.planning.remove.execute.outcomes import transaction_of, without_claims
+from pyplay.planning.remove.execute.outcomes import UNREACHABLE, transaction_of, without_claims
 from pyplay.planning.remove.undo.undoing import not_undone
 from pyplay.report.shown import one_line
 
@@ -98,6 +99,7 @@ class Remover:
         self._update_entry = update_entry
         self.guard = guard
         self.unknown_hosts: set[str] = set()
+        self._unreachable: set[str] = set()  # machines
         self._counts: Counter[str] = Counter()  # by verb
         self._run = project.run_id  # the removals are recorded as changes of this run; "" in an undo
         self._is_undo = False  # set by `as_run`
@@ -166,14 +168,25 @@ class Remover:
         return False
 
     def notes(self) -> tuple[str, ...]:
-        """Return notes about the hosts that are skipped."""
+        """Return notes about the hosts that are skipped or unreachable."""
         if not self.unknown_hosts:
-            return ()
+            return (self.forget_hint(self._unreachable),) if self._unreachable else ()
         names = ", ".join(sorted(self.unknown_hosts)[:5])
         if len(self.unknown_hosts) > 5:
             names += " …"
         hint = "Check -i. `undo` and `destroy` reach a host that has left the inventory with `-i NAME, --limit NAME`."
-        return f"Skipped because they are in the ledger but not in the inventory: {names}.", hint
+        return (
+            f"Skipped because they are in the ledger but not in the inventory: {names}.",
+            hint,
+            self.forget_hint(self.unknown_hosts | self._unreachable),
+        )
+
+    def forget_hint(self, hosts: Collection[str]) -> str:
+        """Return the sentence that says what to do if one of `hosts` no longer exists."""
+        name, host = (min(hosts), min(hosts)) if len(hosts) == 1 else ("a host", "HOST")
+        workspace = ("--workspace", self.project.request.workspace) if self.project.request.workspace else ()
+        command = shlex.join(("pyplay", "ledger", "forget", *workspace, f"{host}:*"))
+        return f"If {name} is permanently gone, remove its records with `{command}`."
 
     @cached_property
     def machines(self) -> dict[str, Any]:
@@ -254,7 +267,9 @@ class Remover:
 
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
             if isinstance(answer, DirectCallFailure):
-                answer = [RemovalAnswer(Status.FAILED, quote=answer.reason)]
+                answer = [RemovalAnswer(Status.FAILED, UNREACHABLE if answer.unreachable else "", quote=answer.reason)]
+            if answer and answer[-1].reason == UNREACHABLE:
+                self._unreachable.add(machine)
             answered = list(zip(requested[machine], answer, strict=False))
             changed = [removal for removal, outcome in answered if outcome.status is Status.DONE]
             if guard and changed:

@@ -1,0 +1,56 @@
+"""The names of the ledger's locks, and which of them conflict.
+
+An apply locks its own hosts as a whole. On a delegate or an endpoint, it locks only the resources that it changes. So
+applies to different hosts can share a delegate.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import WORKSPACE
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping
+
+    from pyplay.ledger.model import Holder
+
+_RESOURCE = "resource "
+
+
+def scope_lock(scope: str) -> str:
+    """Return the name of the lock for `scope`."""
+    return f"host {scope}"
+
+
+def resource_lock(scope: str, digest: str) -> str:
+    """Return the name of the lock for one resource in `scope`, which is known by a `digest`."""
+    return f"{_RESOURCE}{digest} {scope_lock(scope)}"
+
+
+def conflicting_locks(names: Collection[str], held: Mapping[str, Holder]) -> dict[str, Holder]:
+    """Return those of the `held` locks that conflict with one of `names`.
+
+    A lock conflicts with itself and with the workspace's. The lock for a resource also conflicts with its scope's.
+    """
+    if WORKSPACE in names:
+        return dict(held)
+    wanted = {*names, WORKSPACE}
+    enclosing = set(map(_enclosing_lock, names))
+    return {
+        name: holder
+        for name, holder in held.items()
+        if name in wanted or name in enclosing or _enclosing_lock(name) in wanted
+    }
+
+
+def _enclosing_lock(name: str) -> str:
+    """For the lock of a resource, return that of its scope. Return any other `name` as it is."""
+    return name.removeprefix(_RESOURCE).partition(" ")[2] if name.startswith(_RESOURCE) else name
+
+
+def shown_name(name: str) -> str:
+    """Return what the lock `name` covers, for a message."""
+    if name == WORKSPACE:
+        return "the workspace"
+    return f"resources on {_enclosing_lock(name)}" if name.startswith(_RESOURCE) else name
