@@ -155,24 +155,24 @@ def compare(
     print(f"{title}: {statistics.median(ratios):.2f} times {seconds:.2f} s ({ratios[0]:.2f} to {ratios[-1]:.2f})")
 
 
-def distant(pairs: int) -> None:
+def distant(pairs: int, divisor: int) -> None:
     """Compare PostgreSQL with SQLite, on 20 hosts with 50 changes each."""
-    with site(20, files(49)) as each, distant_postgres() as url:
+    with site(20 // divisor, files(49 // divisor)) as each, distant_postgres() as url:
         compare("first apply", "wall", pairs, partial(each.first_apply, url), each.first_apply)
 
 
-def cpu(pairs: int) -> None:
+def cpu(pairs: int, divisor: int) -> None:
     """Compare applies with regular runs, on 15 hosts with 50 resources each."""
-    with site(15, files(49)) as each:
+    with site(15 // divisor, files(49 // divisor)) as each:
         compare("first apply", "cpu", pairs, each.first_apply, each.first_run)
         unchanged = partial(each.apply, expected="changed=0")
         compare("unchanged apply", "cpu", pairs, unchanged, partial(each.run, expected="changed=0"))
 
 
-def tree(pairs: int) -> None:
+def tree(pairs: int, divisor: int) -> None:
     """Compare a plan of a copied tree with a regular run."""
     with site(1, ["copy: {src: tree/, dest: '{{ work }}/tree'}"]) as each:
-        for number in range(5000):
+        for number in range(5000 // divisor):
             path = each.hosts.inventory.parent / "tree" / str(number // 100) / str(number)
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(f"{number}\n")
@@ -181,13 +181,13 @@ def tree(pairs: int) -> None:
         compare("plan", "wall", pairs, plan, partial(each.run, expected="changed=0"))
 
 
-def limit(pairs: int) -> None:
+def limit(pairs: int, divisor: int) -> None:
     """Compare plans for one host with 100 resources. One ledger also has copies of its rows for 999 other hosts."""
-    with site(1000, files(99)) as each:
+    with site(1000 // divisor, files(99)) as each:
         each.apply("--limit", "bench0000", expected=" created.")
         large = shutil.copy(each.ledger, f"{each.ledger}.large")
         with closing(connect(large, "default", LedgerKey(partial(user_key.Key, b"")))) as ledger:
-            for number in range(1, 1000):
+            for number in range(1, 1000 // divisor):
                 for statement in (COPY_ENTRIES, COPY_STACKS, COPY_DOCUMENTS):
                     ledger.database.execute(statement, f"bench{number:04}")
         plan = partial(each.run, "plan", "--limit", "bench0000", expected="100 unchanged")
@@ -200,8 +200,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("benchmark", choices=benchmarks)
     parser.add_argument("--pairs", type=int, default=5)
+    parser.add_argument("--small", action="store_true", help="use a tenth of the hosts and files, to try it out")
     options = parser.parse_args()
-    benchmarks[options.benchmark](options.pairs)
+    benchmarks[options.benchmark](options.pairs, 10 if options.small else 1)
 
 
 if __name__ == "__main__":

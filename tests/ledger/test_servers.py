@@ -7,9 +7,9 @@ from contextlib import closing
 
 import pytest
 from ledger_rows import ledger_at
-from postgres import pooler
+from postgres import Relay, pooler
 
-from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.model import Document, Transaction
 
 psycopg = pytest.importorskip("psycopg", reason="the extra `postgres` is not installed")
@@ -56,28 +56,63 @@ def test_the_ledger_works_behind_pgbouncer(database):
 
 @pytest.mark.long
 @pytest.mark.sample(1)
-@pytest.mark.parametrize("moment", ["while idle", "before the commit", "after the commit"])
-def test_a_write_takes_effect_once_wherever_the_connection_drops(database, monkeypatch, moment):
-    commit, dropped = psycopg.Connection.commit, []
-
-    def drop_once(connection):
-        if dropped:
-            return commit(connection)
-        dropped.append(moment)
-        if moment == "after the commit":
-            commit(connection)
-        end_sessions(database)
-        return connection.execute("SELECT 1")
-
-    with closing(ledger_at(database, "default")) as ledger:
+@pytest.mark.parametrize("lost", ["idle connection", "request", "answer"])
+def test_a_write_takes_effect_once_wherever_the_connection_drops(database, lost):
+    with Relay(database) as relay, closing(ledger_at(relay.url, "default")) as ledger:
         put(ledger, "first")
-        if moment == "while idle":
+        if lost == "idle connection":
             end_sessions(database)
         else:
-            monkeypatch.setattr(psycopg.Connection, "commit", drop_once)
-        put(ledger, "second")
+            relay.cut = lost
+        ledger.write(Transaction(blobs={"second": b"2"}))  # nothing in it conflicts with its own repetition
+        put(ledger, "third")
+        relay.deliver_delayed()
         end_sessions(database)
-        assert (ledger.serial(), names(database)) == (2, ["first", "second"])
+        assert (relay.cut, ledger.serial(), ledger.blob("second")) == ("", 3, b"2")
+
+
+def test_a_conflict_is_reported_although_its_first_answer_was_lost(database):
+    with Relay(database) as relay, closing(ledger_at(relay.url, "default")) as ledger:
+        put(ledger, "first")
+        relay.cut = "answer"
+        with pytest.raises(ConflictError):
+            put(ledger, "first")
+        assert ledger.serial() == 1
+
+
+def test_a_long_transaction_holds_up_only_its_own_workspace(database):
+    impatient = f"{database}&options=-clock_timeout%3D100"
+    with closing(ledger_at(database, "a")) as holding, holding.database.transaction("a"):
+        with closing(ledger_at(impatient, "b")) as other:
+            put(other, "goes ahead")
+        with closing(ledger_at(impatient, "a")) as same, pytest.raises(LedgerError, match="lock timeout"):
+            put(same, "waits")
+
+
+def test_a_writer_of_an_older_release_still_excludes_the_others(database):
+    with (
+        closing(ledger_at(f"{database}&options=-clock_timeout%3D100", "a")) as ledger,
+        psycopg.connect(database) as old,
+    ):
+        put(ledger, "first")
+        old.execute("SELECT pg_advisory_xact_lock(%s)", [int.from_bytes(b"pyplay")])
+        with pytest.raises(LedgerError, match="lock timeout"):
+            put(ledger, "waits")
+
+
+def test_a_full_disk_on_the_server_gets_its_hint(database):
+    with closing(ledger_at(database, "default")) as ledger:
+        put(ledger, "first")
+        fail = "BEGIN RAISE EXCEPTION 'could not extend file' USING ERRCODE = 'disk_full'; END"
+        sql(
+            database,
+            f"CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $${fail}$$",
+            "CREATE TRIGGER fail BEFORE INSERT ON pyplay_documents EXECUTE FUNCTION fail()",
+        )
+        with pytest.raises(LedgerError) as raised:
+            put(ledger, "second")
+        assert "free some space" in raised.value.diagnostics[0].help
+        assert ledger.serial() == 1
 
 
 def as_role(url, *, superuser=True):
@@ -124,3 +159,22 @@ def test_sqlite_in_a_read_only_directory(tmp_path, writer):
     if done.stderr.startswith("unshare:"):
         pytest.skip("no mount namespace can be made")
     assert (done.returncode, "default" in done.stdout) == (0, True), done.stderr
+
+
+@pytest.mark.long
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("ledger_is", ["new", "in use"])
+def test_sqlite_on_a_full_disk(tmp_path, ledger_is):
+    (tmp_path / "disk").mkdir()
+    (tmp_path / "site.yml").write_text(
+        "- {hosts: localhost, gather_facts: false, tasks: [copy: {dest: x, content: x}]}"
+    )
+    apply = '"$1" -m pyplay apply site.yml --auto-approve'
+    before = apply if ledger_is == "in use" else "true"
+    script = f"mount -t tmpfs -o size=2m none disk && {before} && {{ cat /dev/zero >disk/filler; exec {apply}; }}"
+    environ = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "PYPLAY_LEDGER_URL": str(tmp_path / "disk/ledger.db")}
+    words = ["unshare", "-rm", "sh", "-c", script, "-", sys.executable]
+    done = subprocess.run(words, cwd=tmp_path, env=environ, capture_output=True, text=True, check=False)
+    if done.stderr.startswith("unshare:"):
+        pytest.skip("no mount namespace can be made")
+    assert (done.returncode, "free some space" in done.stderr) == (1, True), done.stderr

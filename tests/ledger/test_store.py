@@ -16,7 +16,9 @@ import pytest
 from ledger_rows import FILE, ledger_at, report
 
 from pyplay.base.source.shapes import is_scope_name
+from pyplay.ledger.documents import INTENT
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
+from pyplay.ledger.lock_names import resource_lock, scope_lock
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import (
     IDENTITY,
@@ -29,6 +31,8 @@ from pyplay.ledger.model import (
     Transaction,
     Unreadable,
 )
+from pyplay.ledger.prefetch import prefetched
+from pyplay.ledger.selection import Selection
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.schema import MIGRATIONS, prepare
 from pyplay.ledger.store.sqlite import check_local
@@ -75,7 +79,7 @@ def test_a_batch_with_a_wrong_version_writes_nothing(ledger: Ledger, version: in
 
 def test_writers_without_locks_lose_no_claim(ledger: Ledger) -> None:
     def write(writer: int) -> None:
-        with closing(pickle.loads(pickle.dumps(ledger))) as own:
+        with closing(ledger_at(ledger.database.location, ledger.workspace)) as own:
             for task in range(8):
                 Writer(own, "run").write([report(f"{writer} {task}", {}, {})])
 
@@ -115,7 +119,83 @@ def test_another_key_reads_all_but_the_secrets_and_keeps_them(ledger: Ledger) ->
     assert (ledger.arguments(arguments[0]), ledger.content(content[0])) == ({"a": 1, "b": "hunter2"}, b"hunter2")
 
 
-@pytest.mark.parametrize(("held", "wanted"), [(["a"], ["a", "b"]), ([WORKSPACE], ["b"]), (["a"], [WORKSPACE])])
+def test_a_write_fails_if_a_document_that_it_relies_on_has_changed(ledger: Ledger) -> None:
+    ledger.write(Transaction(put=[Document("set", "a", 1)]))
+    current, absent = ledger.document("set", "a"), ledger.document("set", "b")
+    ledger.write(Transaction(put=[replace(absent, body=2)], unchanged=[current]))
+    ledger.write(Transaction(put=[replace(current, body=3)]))
+    for outdated in (current, absent):
+        with pytest.raises(ConflictError):
+            ledger.write(Transaction(put=[ENTRY], unchanged=[outdated]))
+    assert ledger.entries("web1") == {}
+
+
+def test_intents_that_were_deleted_and_written_again_are_not_overwritten(ledger: Ledger) -> None:
+    ledger.write(Transaction(put=[Document(INTENT, "lb", ["first"])]))
+    first = ledger.document(INTENT, "lb")
+    ledger.write(Transaction(remove=[first]))
+    ledger.write(Transaction(put=[Document(INTENT, "lb", ["second"])]))
+    with pytest.raises(ConflictError):
+        ledger.write(Transaction(put=[replace(first, body=["first", "third"])]))
+
+
+def test_a_prefetched_view_answers_as_the_ledger_does_and_reads_again_after_a_write(ledger: Ledger) -> None:
+    elsewhere, missing = FILE._replace(scope="web2"), FILE._replace(identity="/missing")
+    ledger.write(Transaction(put=[ENTRY, replace(ENTRY, key=elsewhere), Document("set", "a", 1)]))
+    documents = {("set", "a"), ("set", "b")}
+    view = prefetched(ledger, Selection(scopes=["web1", "web3"], keys=[elsewhere, missing], documents=documents))
+
+    def answers(source: Ledger) -> list[object]:
+        in_scopes = [source.entries(scope) for scope in ("web1", "web2", "web3")]
+        return [*in_scopes, source.find([elsewhere, missing]), *(source.document("set", name) for name in "abc")]
+
+    assert answers(view) == answers(pickle.loads(pickle.dumps(view))) == answers(ledger)
+    ledger.write(Transaction(put=[Document("set", "b", 2)]))
+    with pytest.raises(ConflictError):
+        view.write(Transaction(put=[replace(view.document("set", "b"), body=3)]))
+    assert answers(view) == answers(ledger)
+
+
+def test_the_scopes_with_claims_of_other_hosts_are_found(ledger: Ledger) -> None:
+    own = {name: replace(CLAIM, host=name) for name in ("web1", "web10", "lb", "db")}
+    claims = {"web1": [own["web1"]], "web10": [own["web1"]], "lb": [own["lb"], CLAIM], "db": [own["db"]]}
+    entries = [replace(ENTRY, key=FILE._replace(scope=scope), claims=tuple(claims[scope])) for scope in claims]
+    left = replace(ENTRY, key=FILE._replace(scope="old"), claims=(), ended=(CLAIM,))
+    ledger.write(Transaction(put=[*entries, left]))
+    assert ledger.with_claims_of_others([*claims, "old"]) == {"web10", "lb", "old"}
+    assert ledger.with_claims_of_others(["db", "lb"]) == {"lb"}
+
+
+def test_locks_on_different_resources_of_one_scope_do_not_conflict(ledger: Ledger) -> None:
+    with Locks(ledger, "apply") as first, Locks(ledger, "apply") as second:
+        first.take([resource_lock("lb", "1"), scope_lock("web1")])
+        second.take([resource_lock("lb", "2"), resource_lock("other lb", "1"), scope_lock("web2")])
+        assert len(ledger.locks()) == 5
+
+
+def test_of_many_processes_that_want_one_lock_only_one_gets_it(ledger: Ledger) -> None:
+    ledger.write(Transaction(put=[ENTRY]))
+
+    def gets_it(number: int) -> bool:
+        with closing(ledger_at(ledger.database.location, ledger.workspace)) as own:
+            name = scope_lock("lb") if number % 2 else resource_lock("lb", "1")
+            return not own.lock([name, scope_lock(f"web{number}")], Locks(own, "apply").holder, 100)
+
+    with ThreadPoolExecutor(8) as pool:
+        assert sum(pool.map(gets_it, range(8))) == 1
+
+
+@pytest.mark.parametrize(
+    ("held", "wanted"),
+    [
+        (["a"], ["a", "b"]),
+        ([WORKSPACE], ["b"]),
+        (["a"], [WORKSPACE]),
+        ([resource_lock("lb", "1")], [resource_lock("lb", "1"), "b"]),
+        ([resource_lock("lb", "1")], [scope_lock("lb")]),
+        ([scope_lock("lb")], [resource_lock("lb", "1")]),
+    ],
+)
 def test_locks_are_taken_all_or_none(ledger: Ledger, held: list[str], wanted: list[str]) -> None:
     with Locks(ledger, "apply site.yml") as first, Locks(ledger, "destroy") as second:
         first.take(held)
@@ -180,6 +260,8 @@ def test_a_migration_is_atomic_and_an_older_pyplay_is_refused(ledger: Ledger) ->
         assert list(ledger.entries("web1")) == [FILE]
         with pytest.raises(LedgerError, match="this pyplay supports only up to"):
             ledger_at(database.location).lineage()
+        with pytest.raises(LedgerError, match="this pyplay supports only up to"):
+            ledger.write(Transaction(blobs={"a": b"a"}))  # it was opened before the upgrade
     finally:
         database.execute("UPDATE pyplay_schema SET version = ?", len(MIGRATIONS))
 

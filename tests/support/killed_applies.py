@@ -1,7 +1,8 @@
 """Kills applies at random moments, and checks the ledger against the host after each.
 
 As a program, in an empty directory: `killed_applies.py ROUNDS [SEED]`. Commands are forks of this process, which has
-loaded what they need, and which inherits their orphans so that it can wait for all of them.
+loaded what they need, and which inherits their orphans so that it can wait for all of them. PYPLAY_LEDGER_URL may name
+a PostgreSQL database, whose ledger is emptied.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ LOADED = (
     "planning.record.recovery",
     "scheduler.run",
 )
-LEDGER = Path(".pyplay/ledger.db")
+LEDGER = os.environ.get("PYPLAY_LEDGER_URL", ".pyplay/ledger.db")
 _SUBREAPER = 36  # prctl(2)
 
 
@@ -74,18 +75,28 @@ def is_done(path: Path) -> bool:
 
 def reset(host: Path) -> None:
     """Give the host its old files, and remove the ledger."""
-    for directory in (host, LEDGER.parent):
+    for directory in (host, Path(".pyplay")):
         shutil.rmtree(directory, ignore_errors=True)
+    if "://" in LEDGER:
+        with closing(ledger_at(LEDGER)) as ledger:
+            for table in ("workspaces", "entries", "stacks", "documents", "changes", "blobs", "holders", "locks"):
+                ledger.database.execute(f"DELETE FROM pyplay_{table}")
     host.mkdir()
     for name in NAMES[2::3]:
         (host / name).write_text("before")
+
+
+def has_locks() -> bool:
+    """Whether the apply has begun to use the ledger."""
+    with closing(ledger_at(LEDGER)) as ledger:
+        return bool(ledger.locks())
 
 
 def kill(host: Path, victim: str, chance: random.Random) -> None:
     """Apply the plan, and kill `victim` shortly after a random task has done its work, or before the first."""
     pid, moment = start("apply", "saved.plan"), chance.randrange(-2, len(NAMES))
     ended = os.pidfd_open(pid)
-    while not (is_done(host / NAMES[moment]) if moment >= 0 else LEDGER.exists()):
+    while not (is_done(host / NAMES[moment]) if moment >= 0 else has_locks()):
         if select.select([ended], [], [], 0.001)[0]:
             break
     select.select([ended], [], [], chance.random() * (0.003 if moment >= 0 else 0.1))
@@ -124,7 +135,7 @@ def check(host: Path) -> str:
 def main(rounds: int, seed: int = 0) -> None:
     """Kill `rounds` applies, and print how often each outcome occurred."""
     ctypes.CDLL(None).prctl(_SUBREAPER, 1)
-    os.environ.update(PYPLAY_KEY=KEY, PYPLAY_LEDGER_URL=str(LEDGER))
+    os.environ.update(PYPLAY_KEY=KEY, PYPLAY_LEDGER_URL=LEDGER)
     for name in (
         *(f"pyplay.{name}" for name in LOADED),
         *HOST_ACCESS_MODULES,

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import os
+import select
 import shutil
+import socket
 import subprocess
 import tempfile
-from contextlib import contextmanager
+import threading
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -75,3 +78,70 @@ def pooler(url: str) -> Generator[str]:
             yield f"{url}&port=6432"
         finally:
             process.terminate()
+
+
+class Relay:
+    """Passes connections on to the `server` at `url`, and counts their round trips. A context manager.
+
+    If `cut` is "request" or "answer", that half of the next transaction is lost together with its connection. A lost
+    request stays in `delayed`, as if it were still on its way.
+    """
+
+    def __init__(self, url):
+        start, _, top = url.rpartition("=")
+        self._server = f"{top}/.s.PGSQL.5432"
+        self._directory = tempfile.TemporaryDirectory(prefix="pyplay-relay-")
+        self._listener = socket.socket(socket.AF_UNIX)
+        self.url = f"{start}={self._directory.name}"
+        self.trips = []
+        self.cut = ""
+        self.delayed = []
+
+    def __enter__(self):
+        self._listener.bind(f"{self._directory.name}/.s.PGSQL.5432")
+        self._listener.listen()
+        threading.Thread(target=self._accept, daemon=True).start()
+        return self
+
+    def __exit__(self, *_):
+        self._listener.shutdown(socket.SHUT_RDWR)
+        self._listener.close()
+        self._directory.cleanup()
+        for connection, _request in self.delayed:
+            connection.close()
+
+    def deliver_delayed(self):
+        """Let the lost requests arrive after all."""
+        for connection, request in self.delayed:
+            connection.sendall(request)
+            connection.recv(1 << 20)
+
+    def _accept(self):
+        with suppress(OSError):
+            while True:
+                threading.Thread(target=self._serve, args=self._listener.accept()[:1], daemon=True).start()
+
+    def _serve(self, client):
+        with client, socket.socket(socket.AF_UNIX) as upstream, suppress(OSError):
+            upstream.connect(self._server)
+            last = upstream
+            while True:
+                source = select.select([client, upstream], [], [])[0][0]
+                data = source.recv(1 << 20)
+                if not data:
+                    return
+                if source is client and self.cut and b"COMMIT" in data:
+                    self._lose(upstream, data)
+                    return
+                if source is client and last is upstream and not data.startswith(b"X"):  # X says goodbye
+                    self.trips.append(data[:200])
+                last = source
+                (upstream if source is client else client).sendall(data)
+
+    def _lose(self, upstream, request):
+        half, self.cut = self.cut, ""
+        if half == "request":
+            self.delayed.append((upstream.dup(), request))
+        else:
+            upstream.sendall(request)
+            upstream.recv(1 << 20)

@@ -122,9 +122,8 @@ def lock_scopes(
         if takes:
             locks.take([scope_lock(scope) for scope in covered])
         elif holders := running_elsewhere(remover.ledger, covered):
-            remover.project.warn(
-                busy_warning(holders, "that command is still running, so this preview may be outdated")
-            )
+            hint = "that command is still running, so this preview may be outdated"
+            remover.project.warn(busy_warning(holders, hint))
         yield covered
 
 

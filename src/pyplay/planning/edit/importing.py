@@ -14,7 +14,6 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger import machines
 from pyplay.ledger.documents import update
 from pyplay.ledger.lock_names import scope_lock
-from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.writer import Writer
@@ -31,6 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.locks import Locks
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.run.project import Project

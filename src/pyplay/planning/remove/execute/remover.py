@@ -43,7 +43,7 @@ from pyplay.planning.remove.undo.undoing import not_undone
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
 
     from pyplay.language.playbook.model import Play
     from pyplay.ledger.model import Claim, Key, LedgerEntry
