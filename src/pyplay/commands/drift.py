@@ -21,7 +21,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.lock_names import conflicting_locks, scope_lock
 from pyplay.ledger.locks import describe, locks_of_others
 from pyplay.ledger.model import SECRET_TEXT, LedgerEntry, Transaction
-from pyplay.ledger.prefetch import GROUP_SIZE, prefetched
+from pyplay.ledger.prefetch import GROUP_SIZE, prefetched, with_blobs
 from pyplay.ledger.readings import expected_state, manifest_digests
 from pyplay.ledger.selection import Selection
 from pyplay.ledger.shown import attributes_of
@@ -167,7 +167,7 @@ def _prepare_reports(
     _note_secret_files(project, ledger, states)  # before accepting replaces the digests of the layouts
     trees = ledger.find([key for state in states for key in state.trees]).values()
     selection = Selection(scopes={scope for machine in answers for scope in scopes[machine]})
-    return prefetched(ledger, selection, blobs=ledger.blobs(manifest_digests(trees)))
+    return with_blobs(prefetched(ledger, selection), manifest_digests(trees))
 
 
 def _note_secret_files(project: Project, ledger: Ledger, states: Collection[MachineState]) -> None:

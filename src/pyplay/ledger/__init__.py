@@ -9,5 +9,6 @@ Suppose that an apply creates `/etc/motd` on web1:
 5. `codec` turns that entry into JSON for the database, and encrypts its secrets.
 6. At its end, the apply records how it leaves the file (`readings`). `drift` later compares the host with that.
 
-`model` has the data types. Runs without a ledger do not load this package.
+`model` has the data types, and `prefetch` reads the rows of many hosts at once.
+Runs without a ledger do not load this package.
 """

@@ -40,6 +40,11 @@ def with_documents(ledger: Ledger, kind: str, names: Iterable[str]) -> Ledger:
     return prefetched(ledger, Selection(documents={(kind, name) for name in names}))
 
 
+def with_blobs(ledger: Ledger, digests: Collection[str]) -> Ledger:
+    """Read the named blobs together, and return a view of `ledger` that has them. Raises LedgerError."""
+    return prefetched(ledger, Selection(), blobs=ledger.blobs(digests))
+
+
 def argument_digests(entries: Iterable[LedgerEntry]) -> set[str]:
     """Return the digests of the arguments of the tasks that name `entries`."""
     return {claim.arguments for entry in entries for claim in entry.claims if not claim.implied}

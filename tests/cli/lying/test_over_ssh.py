@@ -20,8 +20,18 @@ if TYPE_CHECKING:
 
     from command_line import CommandLine, Done
 
+# It reports a change every time, except for a queue that it has just removed.
+QUEUE_MODULE = """#!/bin/sh
+# WANT_JSON, check_mode
+changed=true
+if ! grep -q '"state": *"absent"' "$1"; then rm -f ~/.queue-removed
+elif [ -e ~/.queue-removed ]; then changed=false; rm ~/.queue-removed
+elif ! grep -q '"_ansible_check_mode": *true' "$1"; then touch ~/.queue-removed
+fi
+echo "{\\"changed\\": $changed}"
+"""
 QUEUE = {
-    "library/queue": "#!/bin/sh\n# WANT_JSON, check_mode\necho '{\"changed\": true}'\n",
+    "library/queue": QUEUE_MODULE,
     "resources.yml": "pyplay_resources:\n  queue: {kind: queue, identity: [name], endpoint: [server]}\n",
 }
 

@@ -2,12 +2,19 @@
 
 import json
 import os
+import shutil
+import sys
 
 import pytest
 from postgres import Relay, server
 from pretended_hosts import pretend_hosts
+from starts import PYPLAY, run_command
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.sample(1),
+    pytest.mark.skipif(sys.platform != "linux", reason="needs taskset"),
+]
 APPLY = ("apply", "site.yml", "--auto-approve")
 
 
@@ -19,12 +26,14 @@ def relay():
 
 @pytest.fixture
 def trips(pyplay, relay):
-    """Run a command with at most two workers, and return its round trips."""
+    """Run a command and return its round trips. Each worker makes some, so the command gets at most two cores."""
+    cores = ",".join(map(str, sorted(os.sched_getaffinity(0))[:2]))
 
     def count(*words, says):
         relay.trips.clear()
-        done = pyplay(*words, PYPLAY_LEDGER_URL=relay.url, PYPLAY_WORKERS="2")
-        assert (done.code, says in done.out) == (0, True), done
+        environ = {**pyplay.environ, "PYPLAY_LEDGER_URL": relay.url}
+        done = run_command(["taskset", "-c", cores, *PYPLAY, *words], cwd=pyplay.root, env=environ)
+        assert (done.returncode, says in done.stdout) == (0, True), done
         return len(relay.trips)
 
     return count
@@ -72,11 +81,15 @@ def test_a_first_apply(pyplay, trips):
 
 def test_more_hosts_and_resources_cost_no_more_round_trips(pyplay, trips):
     more = [
+        {"name": "Directory", "file": {"path": "{{ path }}", "state": "directory"}},
+        {"name": "Archive", "unarchive": {"src": "a.tar", "dest": "{{ path }}"}},
         {"name": "Line", "lineinfile": {"path": "{{ path }}-lines", "line": "a", "create": True}},
         {"name": "Secret", "copy": {"dest": "{{ path }}-secret", "content": "hunter2-hunter2"}, "no_log": True},
         {"name": "Once", "command": "touch {{ path }}-once", "args": {"creates": "{{ path }}-once"}},
         {"name": "Always", "command": "true"},
     ]
+    pyplay.write({"archived/a": "a"})
+    shutil.make_archive(pyplay.root / "a", "tar", pyplay.root / "archived", "a")
     counts = []
     for hosts, files in ((2, 2), (12, 6)):
         new_site(pyplay, hosts, files, more)

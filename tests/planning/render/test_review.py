@@ -285,7 +285,8 @@ def test_markdown_fits_a_comment_and_keeps_what_matters_most(hosts, count):
     assert len(page.encode()) <= markdown.MAX_BYTES
     assert page.startswith(f"**Drift on {hosts} of {hosts} host")
     assert "left out to fit a comment" in page
-    assert page.count("<details>") == page.count("</details>") == page.count("path /last is gone") == min(hosts, 50)
+    assert page.count("<details>") == page.count("</details>")
+    assert page.count("<details><summary><code>") == page.count("path /last is gone") == min(hosts, 50)
 
 
 def test_names_from_hosts_stay_inside_their_code():

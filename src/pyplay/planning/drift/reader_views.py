@@ -9,16 +9,27 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
 from pyplay.ledger.readings import manifest_digests
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Fetched, Selection
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
-    from pyplay.ledger.model import Key
+    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
     from pyplay.planning.drift.machine_state import MachineState
     from pyplay.planning.drift.state_reader import Request, StateReader
+
+
+def digests_of_directories(entries: Iterable[LedgerEntry]) -> set[str]:
+    """Return the digests of the blobs that say which files the directories and trees among `entries` have."""
+    directories = [
+        entry
+        for entry in entries
+        if kind_of(entry.key.kind).is_tree or (entry.attributes or {}).get("type") == "directory"
+    ]
+    return argument_digests(directories) | manifest_digests(directories)
 
 
 def views_for(ledger: Ledger, requests: Mapping[str, Mapping[Key, Request]], *, probes: bool) -> dict[str, Ledger]:
@@ -26,8 +37,11 @@ def views_for(ledger: Ledger, requests: Mapping[str, Mapping[Key, Request]], *, 
     views: dict[str, Ledger] = {}
     for machines in in_groups(requests):
         records = with_documents(ledger, MACHINE, machines)
-        digests = {name: argument_digests(each.entry for each in requests[name].values()) for name in machines}
-        blobs = ledger.blobs(set[str]().union(*digests.values())) if probes else {}
+        digests: dict[str, set[str]] = {}
+        for name in machines:
+            entries = [request.entry for request in requests[name].values()]
+            digests[name] = digests_of_directories(entries) | argument_digests(entries if probes else ())
+        blobs = ledger.blobs(set[str]().union(*digests.values()))
         for name in machines:
             record = {(MACHINE, name): records.document(MACHINE, name)}
             own_blobs = {digest: blobs[digest] for digest in digests[name] if digest in blobs}

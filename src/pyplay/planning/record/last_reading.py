@@ -26,15 +26,15 @@ from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import SECRET_RUNS, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
-from pyplay.ledger.prefetch import each_scope, in_groups, prefetched
-from pyplay.ledger.readings import Reading, expected_state, manifest_of
+from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
+from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Entries, Selection
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.planning.drift.differences import Override
 from pyplay.planning.drift.machine_state import MachineState
-from pyplay.planning.drift.reader_views import views_for
+from pyplay.planning.drift.reader_views import digests_of_directories, views_for
 from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
 from pyplay.planning.drift.trees import recursive_aspects
 from pyplay.planning.record.attachments import notes_of, steps_of
@@ -197,10 +197,13 @@ class LastReading:
         requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
         changed = [name for name, own in self._own.items() if own]
         scopes = {key.scope for key in (*self._ran, *self.intact)}.union(changed, self._unreported)
-        for scope, view in each_scope(self._ledger, scopes, Entries.NAMED):
-            for entry in view.named_entries(scope).values():
+        for group in in_groups(scopes):
+            view = prefetched(self._ledger, Selection(scopes=group, entries=Entries.NAMED))
+            entries = [entry for scope in group for entry in view.named_entries(scope).values()]
+            view = with_blobs(view, digests_of_directories(entries))
+            for entry in entries:
                 self._count_unreported_as_run(entry)
-                if request := self._request_for(entry):
+                if request := self._request_for(view, entry):
                     requests[request.claim.machine][entry.key] = request
         command_paths = {machine: list(dict.fromkeys(paths)) for machine, paths in self._command_paths.items()}
         for machine, paths in command_paths.items():
@@ -230,7 +233,7 @@ class LastReading:
             if _task_of(claim) in unreported and not claim.implied:
                 self._ran[entry.key].setdefault(claim.claimant, "")
 
-    def _request_for(self, entry: LedgerEntry) -> Request | None:
+    def _request_for(self, view: Ledger, entry: LedgerEntry) -> Request | None:
         """Return what to ask the host about `entry`, or None if its reading stays as it is."""
         key = entry.key
         own = self._own[key.scope]
@@ -241,7 +244,7 @@ class LastReading:
         if claim is None:
             return None
         if not (ran or key in self.intact):  # then only if another task has changed its file, or one in its tree
-            is_affected = own and (own.may_concern(key.id.file) or self._has_changed_file_in(entry))
+            is_affected = own and (own.may_concern(key.id.file) or self._has_changed_file_in(view, entry))
             if not is_affected:
                 return None
         if entry.override and not entry.reading and len(ran) < _count_of_tasks(entry):
@@ -251,24 +254,24 @@ class LastReading:
         if ran and claim not in ran:
             claim = ran[-1]
         self._choose_contact(claim.machine, key.scope, claim.host)
-        tasks = self._tasks[key] = self._tree_tasks(entry, ran)
+        tasks = self._tasks[key] = self._tree_tasks(view, entry, ran)
         needs_content = self._has_acted and self._secrets.are_in_use and key.id.file in own.contents
         return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
 
-    def _has_changed_file_in(self, entry: LedgerEntry) -> bool:
+    def _has_changed_file_in(self, view: Ledger, entry: LedgerEntry) -> bool:
         """Whether the run may have changed a file in the manifest of `entry`."""
         if not Reading.of(entry).manifest:
             return False
         if any(key.scope == entry.key.scope for key in self._written_trees):  # only the host knows their files
             return True
-        manifest = manifest_of(entry, self._ledger.content) or {}
+        manifest = manifest_of(entry, view.content) or {}
         return any(map(self._own[entry.key.scope].may_concern, manifest))
 
     def _claims_that_ran(self, entry: LedgerEntry) -> list[Claim]:
         claimants = self._ran.get(entry.key, ())
         return [claim for claim in entry.claims if claim.claimant in claimants and not claim.implied]
 
-    def _tree_tasks(self, entry: LedgerEntry, ran: Sequence[Claim]) -> TreeTasks:
+    def _tree_tasks(self, view: Ledger, entry: LedgerEntry, ran: Sequence[Claim]) -> TreeTasks:
         """Return what the tasks that `ran` manage below the directory of `entry`.
 
         An `unarchive` manages the files in its listing, a packed list of their names. A `file` task with `recurse`
@@ -280,7 +283,7 @@ class LastReading:
         listing_of = self._ran[entry.key]
         writers = [claim for claim in ran if managed_in_tree(claim) and (is_tree or listing_of[claim.claimant])]
         listings = {listing_of[claim.claimant] for claim in writers} - {""}
-        below = (recursive_aspects(claim, self._ledger.arguments(claim.arguments) or {}) for claim in ran)
+        below = (recursive_aspects(claim, view.arguments(claim.arguments) or {}) for claim in ran)
         return TreeTasks(
             listings=tuple(sorted(listings)),
             listed=frozenset[str]().union(*map(managed_in_tree, writers)),
@@ -328,6 +331,8 @@ class LastReading:
         scopes = {key.scope for answer in answers for key in answer.versions}
         secret_runs = {(SECRET_RUNS, answer.machine) for answer in answers}
         view = prefetched(self._ledger, Selection(scopes=scopes, entries=Entries.NAMED, documents=secret_runs))
+        trees = [key for answer in answers for key in answer.trees]
+        view = with_blobs(view, manifest_digests(self._ledger.find(trees).values()))
         transaction = Transaction()
         for answer in answers:
             self._add_readings(view, answer, transaction)
@@ -341,7 +346,7 @@ class LastReading:
         for scope in {key.scope for key in answer.versions}:
             entries = view.named_entries(scope)
             for entry in (entry for key, entry in entries.items() if key in answer.versions):
-                read = self._with_reading(entry, answer, transaction, altered)
+                read = self._with_reading(view, entry, answer, transaction, altered)
                 if read != entry:
                     transaction.put.append(read)
             if scope == answer.machine and self._ran:
@@ -352,7 +357,7 @@ class LastReading:
         return claim.claimant in self._ran.get(key, ())
 
     def _with_reading(
-        self, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
+        self, view: Ledger, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
     ) -> LedgerEntry:
         """Return `entry` with its new reading.
 
@@ -385,7 +390,7 @@ class LastReading:
         if claims and state != expected and drifted_attributes(entry, state):
             altered.add(_name_of(entry))
         if tree := answer.trees.get(key):
-            earlier = manifest_of(entry, self._ledger.content)
+            earlier = manifest_of(entry, view.content)
             tasks = self._tasks[key]
             is_altered, paths = altered_files(earlier, tree, tasks, own, intact)
             if has_failed and not all(own.has_reported(path, tree.states.get(path)) for path in paths):
