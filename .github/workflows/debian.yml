@@ -11,6 +11,10 @@ on:
       arguments:
         type: string
         default: ""
+      suite:
+        description: The Debian release of the lab's hosts and of the bare machine
+        type: string
+        default: bookworm
 
 permissions:
   contents: read
@@ -44,3 +48,4 @@ jobs:
         shell: bash
         env:
           WORDS: ${{ inputs.arguments }} ${{ matrix.part }}
+          LAB_SUITE: ${{ inputs.suite }}

@@ -18,6 +18,26 @@ jobs:
       arguments: test-all
       parts: '["long", "hosts", "tools", "selinux"]'
 
+  debian-13:
+    uses: ./.github/workflows/debian.yml
+    with:
+      arguments: test-all
+      parts: '["hosts"]'
+      suite: trixie
+
+  debian-13-modules:
+    uses: ./.github/workflows/debian.yml
+    with:
+      arguments: search --seed ${{ inputs.seed || github.run_number }} --minutes 150
+      parts: '["lab-modules"]'
+      suite: trixie
+
+  debian-13-bare:
+    uses: ./.github/workflows/debian.yml
+    with:
+      parts: '["bare"]'
+      suite: trixie
+
   search:
     uses: ./.github/workflows/debian.yml
     with:

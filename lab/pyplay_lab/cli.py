@@ -11,7 +11,7 @@ import sys
 
 from pyplay_lab.commands import cmd_cut, cmd_down, cmd_exec, cmd_freeze, cmd_kill, cmd_reset, cmd_up
 from pyplay_lab.fleet import cmd_fleet
-from pyplay_lab.image import cmd_build
+from pyplay_lab.image import cmd_build, cmd_download
 from pyplay_lab.selinux import cmd_selinux
 from pyplay_lab.status import cmd_status
 from pyplay_lab.system import LAB_DIR, LabError
@@ -29,6 +29,9 @@ def parser() -> argparse.ArgumentParser:
         return sub
 
     add("build", cmd_build, "build the base image (once)")
+    download = add("download", cmd_download, "download Debian packages for the hosts, with missing dependencies")
+    download.add_argument("directory", metavar="DIRECTORY")
+    download.add_argument("packages", metavar="PACKAGE", nargs="+")
     up = add("up", cmd_up, "boot hosts h1..hN")
     up.add_argument("count", metavar="N", type=int)
     up.add_argument("--prefix", default="h")

@@ -35,6 +35,32 @@ systemctl enable lab-net.service
 systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer \
     e2scrub_reap.service fstrim.timer console-getty.service getty.target systemd-resolved.service
 
+# Where the image has sudo-rs and the Rust coreutils, h3 uses them in place of sudo and GNU's coreutils.
+if [ -e /usr/bin/sudo-rs ]; then
+    cat > /opt/use-rust <<'EOF'
+#!/bin/sh -e
+for path in $(dpkg -L coreutils | grep -E '^/usr/s?bin/.'); do
+    program=/usr/lib/cargo/bin/coreutils/${path##*/}
+    if [ -e "$program" ]; then ln -sf "$program" "$path"; fi
+done
+ln -sf /usr/lib/cargo/bin/sudo /usr/bin/sudo
+ln -sf /usr/lib/cargo/bin/visudo /usr/sbin/visudo
+EOF
+    chmod 755 /opt/use-rust
+    cat > /etc/systemd/system/lab-rust.service <<'EOF'
+[Unit]
+Description=sudo-rs and the Rust coreutils
+ConditionHost=h3
+Before=ssh.service
+[Service]
+Type=oneshot
+ExecStart=/opt/use-rust
+[Install]
+WantedBy=multi-user.target
+EOF
+    systemctl enable lab-rust.service
+fi
+
 # The package demo, 1.0 and 2.0: a command, a conffile that differs, a service.
 for version in 1.0 2.0; do
     tree=$(mktemp -d); chmod 755 $tree
@@ -77,10 +103,11 @@ for deb in *.deb; do
     printf 'Filename: ./%s\nSize: %s\nSHA256: %s\n\n' \
         $deb $(stat -c %s $deb) $(sha256sum < $deb | cut -d' ' -f1)
 done > Packages
-printf '%s\n' 'Origin: lab' 'Label: lab' 'Suite: stable' 'Codename: bookworm' \
+printf '%s\n' 'Origin: lab' 'Label: lab' 'Suite: stable' "Codename: $(. /etc/os-release; echo $VERSION_CODENAME)" \
     "Date: $(date -Ru)" 'SHA256:' \
     " $(sha256sum < Packages | cut -d' ' -f1) $(stat -c %s Packages) Packages" > Release
 chmod -R a+rX /opt/repo
+cp /etc/apt/sources.list /opt/debian.list # for `lab download`
 rm -rf /etc/apt/sources.list.d/* /var/lib/apt/lists/*
 echo 'deb [trusted=yes] file:/opt/repo ./' > /etc/apt/sources.list
 apt-get -qq update

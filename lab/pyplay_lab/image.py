@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import os
 import shutil
+import tempfile
 import time
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -17,7 +18,8 @@ from pyplay_lab.units import kill, pids, spawn
 if TYPE_CHECKING:
     import argparse
 
-SUITE = "bookworm"
+SUITE = os.environ.get("LAB_SUITE") or "bookworm"
+SUITE_PACKAGES: dict[str, list[str]] = {"bookworm": [], "trixie": ["sudo-rs", "rust-coreutils"]}
 IMAGE_PACKAGES = (
     "systemd systemd-sysv libpam-systemd dbus openssh-server sudo python3 python3-apt iproute2"
     " iputils-ping ca-certificates procps cron git unzip zip xz-utils bzip2 zstd acl rsync"
@@ -45,12 +47,15 @@ def install_missing(packages: dict[str, str]) -> None:
 
 
 def cmd_build(_args: argparse.Namespace) -> None:
+    if SUITE not in SUITE_PACKAGES:
+        raise LabError(f"LAB_SUITE={SUITE}: choose {' or '.join(SUITE_PACKAGES)}")
+    packages = [*IMAGE_PACKAGES, *SUITE_PACKAGES[SUITE]]
     start = time.monotonic()
     install_missing(HOST_PACKAGES)
     if not KEY.exists():
         run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "lab", "-f", KEY)
     pubkey = KEY.with_name("id_ed25519.pub").read_text().strip()
-    recipe = repr((SUITE, IMAGE_PACKAGES, REPO_PACKAGES, FETCH_REPO, CUSTOMIZE, pubkey))
+    recipe = repr((SUITE, packages, REPO_PACKAGES, FETCH_REPO, CUSTOMIZE, pubkey))
     digest = hashlib.sha256(recipe.encode()).hexdigest()
     stamp = BASE / "etc/lab-recipe"
     if stamp.exists() and stamp.read_text() == digest:
@@ -63,10 +68,10 @@ def cmd_build(_args: argparse.Namespace) -> None:
     write_files()
     fresh = LAB_DIR / "base.new"
     discard(fresh)
-    print("building the base image ...")
+    print(f"building the base image of Debian {SUITE} ...")
     log = LAB_DIR / "build.log"
     command = ["mmdebstrap", "--mode=root", "--variant=minbase", "--format=directory",
-               f"--include={','.join(IMAGE_PACKAGES)}", "--skip=cleanup/apt/lists", f"--customize-hook={FETCH_REPO}",
+               f"--include={','.join(packages)}", "--skip=cleanup/apt/lists", f"--customize-hook={FETCH_REPO}",
                '--customize-hook=chroot "$1" sh -euc "$LAB_CUSTOMIZE"', SUITE, fresh]  # fmt: skip
     env = {"LAB_REPO_PACKAGES": " ".join(REPO_PACKAGES), "LAB_PUBKEY": pubkey, "LAB_CUSTOMIZE": CUSTOMIZE}
     try:
@@ -79,3 +84,26 @@ def cmd_build(_args: argparse.Namespace) -> None:
         kill(BUILD)
         discard(fresh)
     print(f"built {BASE} in {time.monotonic() - start:.0f} s")
+
+
+def cmd_download(args: argparse.Namespace) -> None:
+    """Download packages of the image's release, with those of their dependencies that the image lacks."""
+    require_image()
+    lists = LAB_DIR / "apt-lists"
+    (lists / "partial").mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="lab-apt-") as cache:
+        settings = {
+            "Dir::Etc::sourcelist": BASE / "opt/debian.list",
+            "Dir::Etc::sourceparts": "-",
+            "Dir::State::lists": lists,
+            "Dir::State::status": BASE / "var/lib/dpkg/status",
+            "Dir::Cache": cache,
+            "Debug::NoLocking": "1",
+        }
+        apt = ["apt-get", "-qq", *(f"-o{name}={value}" for name, value in settings.items())]
+        Path(cache, "archives/partial").mkdir(parents=True)
+        run(*apt, "update")
+        run(*apt, "install", "--yes", "--download-only", "--no-install-recommends", "--no-upgrade", *args.packages)
+        Path(args.directory).mkdir(parents=True, exist_ok=True)
+        for package in Path(cache, "archives").glob("*.deb"):
+            shutil.move(package, Path(args.directory, package.name))

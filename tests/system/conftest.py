@@ -56,10 +56,9 @@ class Lab:
         return self("exec", host, "--", "sh", "-c", script, check=check)
 
     def bring(self, host: str, packages: Sequence[str]) -> None:
-        """Unpack the programs of Debian packages on a host. Skips the test if they are unavailable."""
+        """Unpack Debian packages and their dependencies on a host. Skips the test if they are unavailable."""
         place = self.directory / "packages"
-        place.mkdir()
-        got = subprocess.run(["apt-get", "download", *packages], cwd=place, capture_output=True, check=False)
+        got = subprocess.run([self.command, "download", place, *packages], capture_output=True, check=False)
         if got.returncode != 0:
             pytest.skip(f"no {' '.join(packages)} to be had here")
         unpack = ["tar", "-C", "/", "-x", "--keep-directory-symlink", "--exclude", "./usr/share/doc"]  # /bin is a link

@@ -87,7 +87,7 @@ def site(lab, h3_is_reset_afterwards):
 def test_an_undo_brings_the_login_back(lab, site, accident, connection):
     tasks, reason = ACCIDENTS[accident]
     if accident == "firewall":
-        lab.bring(HOST, ["nftables", "libnftables1", "libnftnl11", "libjansson4", "libxtables12", "libedit2"])
+        lab.bring(HOST, ["nftables"])
         lab.exec(HOST, "echo flush ruleset >/etc/nftables.conf")
     site.write([{"copy": {"dest": "/etc/harmless", "content": "x"}}, *tasks])
     said = site.run(*APPLY, *UNDOING, "-c", connection, code=2)

@@ -54,7 +54,7 @@ NO_TERMINAL = "echo 'PermitTTY no' > /etc/ssh/sshd_config.d/odd.conf; systemctl 
 BUSYBOX = """
 usermod -s /bin/sh odd
 mkdir -p /opt/odd/bin /opt/odd/sbin /opt/odd/empty
-cd /usr/bin; cp -a busybox nohup python3 python3.11 sudo crontab systemctl getent /opt/odd/bin
+cd /usr/bin; cp -a busybox nohup python3 $(readlink python3) sudo crontab systemctl getent /opt/odd/bin
 cd /usr/sbin; cp -a useradd usermod userdel groupadd groupmod groupdel dropbear /opt/odd/sbin
 for a in $(busybox --list); do [ -e /opt/odd/bin/$a ] || ln -s busybox /opt/odd/bin/$a; done
 dropbearconvert openssh dropbear /etc/ssh/ssh_host_ed25519_key /etc/odd.key
@@ -66,8 +66,8 @@ SPACES = "mkdir '/opt/App Support'; ln -s /usr/bin/python3 '/opt/App Support/pyt
 OPENSSH, NO_OPENSSH = {"ansible_connection": "openssh"}, "not run: it has no such connection"
 
 SHAPES = (
-    Shape("plain", "Debian 12 as it comes"),
-    shell("/usr/bin/fish", "fish libpcre2-32-0"),
+    Shape("plain", "Debian as it comes"),
+    shell("/usr/bin/fish", "fish"),
     shell("/usr/bin/tcsh", "tcsh"),
     shell("/usr/bin/bsd-csh", "csh"),
     shell("/usr/bin/zsh", "zsh"),
@@ -85,7 +85,7 @@ SHAPES = (
     Shape("requiretty-openssh", "`Defaults requiretty`, `connection: openssh`", REQUIRETTY, variables=OPENSSH, core=NO_OPENSSH),
     Shape("no-terminal", "`PermitTTY no`", NO_TERMINAL),
     Shape("no-terminal-openssh", "`PermitTTY no`, `connection: openssh`", NO_TERMINAL, variables=OPENSSH, core=NO_OPENSSH),
-    Shape("busybox", "Dropbear and BusyBox, without bash, sftp or scp", BUSYBOX, "busybox dropbear-bin libtomcrypt1 libtommath1", core="fails: `unarchive`, and an unprivileged `become_user`"),
+    Shape("busybox", "Dropbear and BusyBox, without bash, sftp or scp", BUSYBOX, "busybox dropbear-bin", core="fails: `unarchive`, and an unprivileged `become_user`"),
     Shape("spaces", "Python at a path with a space", SPACES, variables={"ansible_python_interpreter": "/opt/App Support/python"}),
 )  # fmt: skip
 

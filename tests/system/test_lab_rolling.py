@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")
 
 HOSTS = ("h1", "h2", "h3")
 BALANCER = "h3"
-PACKAGES = ("haproxy", "liblua5.3-0", "libopentracing-c-wrapper0", "libopentracing1")
+PACKAGES = ("haproxy",)
 # It answers with the files that it found at its start. It does not start if one of them says "broken" and its name.
 SERVER = """\
 import glob, http.server, socket, time

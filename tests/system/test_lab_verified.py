@@ -134,7 +134,7 @@ def test_described_modules_are_watched_and_reverted_as_the_manual_says(lab):
         }
 
     lab("reset", HOST)
-    lab.bring(HOST, ["locales", "python3-passlib", "e2fsprogs", "libext2fs2"])
+    lab.bring(HOST, ["locales", "python3-passlib", "e2fsprogs"])
     lab.exec(HOST, PREPARE, check=True)
     write(lab, *({"name": name, f"community.general.{name}": each.options} for name, each in DESCRIBED.items()))
     planned = json.loads(run(lab, "plan site.yml --json"))["groups"][0]["steps"]

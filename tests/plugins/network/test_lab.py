@@ -33,11 +33,7 @@ SET_UP = """
 def address(tmp_path_factory):
     """Install both servers. The host has no network, so this machine's apt downloads what the host lacks."""
     top = tmp_path_factory.mktemp("packages")
-    (top / "status").write_text(lab_exec(HOST, "cat /var/lib/dpkg/status"))
-    (top / "partial").mkdir()
-    options = [f"Dir::State::status={top}/status", f"Dir::Cache={top}", "Dir::Cache::archives=.", "Debug::NoLocking=1"]
-    download = ["apt-get", "install", "-qqy", "--download-only", "--no-install-recommends", "frr", "netconfd"]
-    subprocess.run([*download, *(f"-o{option}" for option in options)], check=True)
+    subprocess.run([LAB, "download", top, "frr", "netconfd"], check=True)
     names = [file.name for file in top.glob("*.deb")]
     archive = subprocess.run(["tar", "c", *names], cwd=top, check=True, stdout=subprocess.PIPE).stdout
     try:
