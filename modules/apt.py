@@ -177,8 +177,9 @@ class Apt:
             rc, out, err = apt.run_when_unlocked(argv, self.args["lock_timeout"])
         result = {"stdout": out, "stderr": err}
         if rc != 0:
-            reason = [line for line in err.splitlines() if line.startswith("E: ")]
-            text = " ".join(reason) if reason else (err.strip() or out.strip()).rpartition("\n")[2]
+            # The solver of apt 3 explains a conflict in indented lines below its error.
+            reason = re.findall(r"(?m)^E: .*(?:\n[ \t].*)*", err)
+            text = " ".join(" ".join(reason).split()) or (err.strip() or out.strip()).rpartition("\n")[2]
             if "--allow-downgrades" in err:
                 text += " (allow_downgrade: true allows it)"
             self.module.fail("'%s' failed: %s" % (" ".join(argv), text), rc=rc, **dict(result, **self.cache))

@@ -32,6 +32,7 @@ from pyplay.base.diagnostics.bugs import (
 )
 from pyplay.base.diagnostics.errors import WorkerError
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED, deferrable_ctrl_c
+from pyplay.transport.connection.login.shared_file import open_shared_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -66,6 +67,7 @@ class Zygote:
     """
 
     def __init__(self, load: Callable[[], object], set_up: Callable[[Sequence[int]], RunWorker]) -> None:
+        open_shared_file()
         ours, theirs = _socket_pair()
         _controller_ends.add(ours)
         # Skip the usual collection before freezing. It takes 25 ms and frees little, since early objects last the whole

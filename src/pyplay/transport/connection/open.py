@@ -12,6 +12,9 @@ from pyplay.base.fork_safety import cached_property
 from pyplay.base.portable import name_the_user
 from pyplay.transport.connection.kinds import KINDS, LOCAL_KINDS, OPENSSH_KINDS, SSH_KINDS
 from pyplay.transport.connection.local import LocalConnection
+from pyplay.transport.connection.login.queues import LoginQueues
+from pyplay.transport.connection.login.shared_file import shared_file
+from pyplay.transport.connection.login.shared_state import SharedState
 from pyplay.transport.connection.login.table import NeedsSsh
 
 if TYPE_CHECKING:
@@ -59,6 +62,7 @@ class Connector:
         self._ask_host_key, self._ask_passphrase, self._report = ask_host_key, ask_passphrase, report
         self._trace = trace
         name_the_user()  # a cluster's worker does not start through `cli`
+        self._login_queues = LoginQueues(shared=SharedState(shared_file()))
         self._configs: SshConfigs | None = None
         self._ssh: SshTransport | None = None
         self._openssh: OpensshTransport | None = None
@@ -123,7 +127,8 @@ class Connector:
 
     def _builtin_ssh(self) -> SshTransport:
         if self._ssh is None:
-            self._ssh = cast("SshTransport", load_ssh().SshTransport(self.credentials, trace=self._trace))
+            transport = load_ssh().SshTransport(self.credentials, trace=self._trace, login_queues=self._login_queues)
+            self._ssh = cast("SshTransport", transport)
         return self._ssh
 
     @cached_property
@@ -145,6 +150,7 @@ class Connector:
                 ask_passphrase=self._ask_passphrase,
                 warn=self._warn,
                 trace=self._trace,
+                login_queues=self._login_queues,
             )
         return self._openssh
 

@@ -11,7 +11,14 @@ from waiting import simulate
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.login.config import SshConfig
-from pyplay.transport.connection.login.queues import RETRY_DELAYS, DroppedBeforeBanner, LoginQueues, server_key
+from pyplay.transport.connection.login.queues import (
+    MAX_STARTUPS,
+    RETRY_DELAYS,
+    DroppedBeforeBanner,
+    LoginQueues,
+    first_hop,
+)
+from pyplay.transport.connection.login.table import NeedsSsh
 
 
 class Server:
@@ -67,9 +74,63 @@ def test_logins_do_not_time_out_one_after_another_at_a_server_that_fell_silent()
     simulate(go())
 
 
-def target_of(**options: str) -> object:
-    given = ConnectionOptions(host="h", address="198.51.100.1", user="u", **options)
-    return server_key(find_target(given, lambda _: SshConfig([])))
+def test_a_default_server_never_gets_too_many_logins_at_once() -> None:
+    async def go() -> None:
+        queues, server = LoginQueues(), Server(room=MAX_STARTUPS)
+        await asyncio.gather(*(queues.enter("door", server.login, 60) for _ in range(40)))
+        assert server.turned == 0
+
+    simulate(go())
+
+
+@pytest.mark.parametrize(
+    ("error", "attempts"), [(NeedsSsh("a security key"), 1), (HostUnreachable("h", "h", "no"), 20)]
+)
+def test_only_a_fallback_to_ssh_is_not_repeated_for_each_name(error, attempts) -> None:
+    calls = []
+
+    async def login() -> None:
+        calls.append(1)
+        await asyncio.sleep(1)
+        raise error
+
+    async def go() -> None:
+        queues = LoginQueues()
+        logins = (queues.unless_ssh_is_needed("account", login, 10) for _ in range(20))
+        assert [type(each) for each in await asyncio.gather(*logins, return_exceptions=True)] == [type(error)] * 20
+
+    assert simulate(go()) < 3
+    assert len(calls) == attempts
+
+
+def test_the_names_of_a_silent_server_wait_only_for_the_first_login() -> None:
+    async def go() -> None:
+        queues = LoginQueues()
+        await asyncio.gather(
+            *(queues.unless_ssh_is_needed("account", lambda: asyncio.sleep(60), 10) for _ in range(20))
+        )
+
+    assert simulate(go()) < 75
+
+
+def target_of(address: str = "198.51.100.1", *, shares_jumps: bool = True, **options: str) -> object:
+    given = ConnectionOptions(host="h", address=address, user="u", **options)
+    return first_hop(find_target(given, lambda _: SshConfig([])), shares_jumps=shares_jumps)
+
+
+@pytest.mark.parametrize(
+    ("route", "shares_jumps", "is_one_queue"),
+    [
+        ("", False, False),
+        ("-J bastion,inner", False, True),
+        ("-J bastion", True, False),
+        ("-o ProxyCommand='ssh -W %h:%p bastion'", True, True),
+        ("-o ProxyCommand='ssh -W %h:%p bastion'", False, True),
+    ],
+)
+def test_hosts_share_a_queue_if_each_opens_a_connection_to_one_server(route, shares_jumps, is_one_queue) -> None:
+    hops = {target_of(name, shares_jumps=shares_jumps, ssh_common_args=route) for name in ("web1", "web2")}
+    assert (len(hops) == 1) == is_one_queue
 
 
 def test_a_jump_host_has_its_own_queue() -> None:

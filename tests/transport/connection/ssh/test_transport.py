@@ -23,6 +23,7 @@ from waiting import wait_until
 from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.login.config import SshConfigs
+from pyplay.transport.connection.login.queues import LoginQueues
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.login.target import plan_login
 from pyplay.transport.connection.open import Connector, load_ssh
@@ -189,7 +190,10 @@ def test_a_server_that_hangs_up_before_it_greets_is_asked_again(tmp_path: Path, 
 
     async def go() -> None:
         nonlocal knocks
-        async with embedded(tmp_path) as (fleet, _), ssh_transport(login_pauses=(0.01, 0.02, 0.02)) as transport:
+        async with (
+            embedded(tmp_path) as (fleet, _),
+            ssh_transport(login_queues=LoginQueues((0.01, 0.02, 0.02))) as transport,
+        ):
             host = fleet.hosts[0]
 
             async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -211,7 +215,7 @@ def test_a_server_that_hangs_up_before_it_greets_is_asked_again(tmp_path: Path, 
 
     if times == 2:
         drive(go())
-        assert knocks == 4  # two failed attempts, one for the key, one for the login
+        assert knocks == 3  # two failed attempts, and the login, which also accepts the new key
         return
     with pytest.raises(HostUnreachable, match=r"closed the connection several times before its greeting .MaxStartups"):
         drive(go())

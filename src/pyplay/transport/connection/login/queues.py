@@ -1,9 +1,15 @@
-"""Handle servers that drop new connections while too many logins are in progress (sshd's MaxStartups).
+"""Keep the logins of both SSH clients within the limits of a default sshd.
 
-Such a server closes the connection before sending its banner. The dropped login waits and retries. From then on, this
-worker makes only one login at a time to that server, which matters when many hosts share a server or a jump host.
+`MaxStartups` drops new connections while ten others have not authenticated. So the workers together open at most eight
+at a time to one first hop, which is the host's own sshd, its bastion, or its ProxyCommand.
 
-Source: sshd_config(5), MaxStartups.
+A stricter or busier server still drops some, before it sends its banner. The dropped login waits and retries. From then
+on, this worker makes only one login at a time to that server.
+
+`PerSourcePenalties` blocks an address after three failed logins. So if the built-in client fails where the system's ssh
+may succeed, that is tried only once for each server, and not for each inventory name or worker.
+
+Source: sshd_config(5) of OpenSSH 10.0.
 """
 
 from __future__ import annotations
@@ -13,6 +19,8 @@ import random
 from typing import TYPE_CHECKING, TypeVar
 
 from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.transport.connection.login.shared_state import SharedState
+from pyplay.transport.connection.login.table import NeedsSsh
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Hashable
@@ -21,6 +29,10 @@ if TYPE_CHECKING:
 
 RETRY_DELAYS = (0.25, 0.5, 1.0, 2.0, 2.0, 2.0)
 """Seconds between retries, shortened at random so that logins do not retry together."""
+
+MAX_STARTUPS = 8
+STARTUP_SECONDS = 3.0
+"""How long a login counts against `MAX_STARTUPS`. By then, it is waiting for a dead host behind the first hop."""
 
 T = TypeVar("T")
 
@@ -36,16 +48,17 @@ class DroppedBeforeBanner(ConnectionError):  # noqa: N818  # named like HostUnre
 
 
 class LoginQueues:
-    """One worker's login queues, per server and route. A jump host has its own queue."""
+    """One worker's login queues, one for each first hop. `shared` connects them with those of the other workers."""
 
-    def __init__(self, pauses: tuple[float, ...] = RETRY_DELAYS) -> None:
+    def __init__(self, pauses: tuple[float, ...] = RETRY_DELAYS, shared: SharedState | None = None) -> None:
+        self._shared = shared or SharedState()
         self._pauses = pauses
         self._queues: dict[Hashable, _LoginQueue] = {}
 
     async def enter(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         """Call `login` and return its result. If the server drops the connection, retry a few times before giving up.
 
-        `server` is a key from `server_key`. If logins to that server are queued, this login holds up the others for at
+        `server` is a key from `first_hop`. If logins to that server are queued, this login holds up the others for at
         most `seconds`.
         """
         for pause in self._pauses:
@@ -60,8 +73,39 @@ class LoginQueues:
         return await self._login_once(server, login, seconds)
 
     async def _login_once(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+        async def counted_login() -> T:
+            async with self._shared.slot(server, MAX_STARTUPS, STARTUP_SECONDS):
+                return await login()
+
         queue = self._queues.get(server)
-        return await (login() if queue is None else queue.run(login, seconds))
+        return await (counted_login() if queue is None else queue.run(counted_login, seconds))
+
+    async def unless_ssh_is_needed(self, account: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+        """Call `login`, which uses the built-in client. Raises NeedsSsh if an earlier one to `account` has raised that.
+
+        The first login to `account` runs alone, for at most `seconds`.
+        """
+        if self._shared.note(account) is None:
+            async with self._shared.slot(account, 1, seconds):
+                if self._shared.note(account) is None:
+                    return await self._first_login(account, login, seconds)
+        if reason := self._shared.note(account):
+            raise NeedsSsh(reason)
+        return await login()
+
+    async def _first_login(self, account: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+        """Call `login`, and note why the system's ssh is needed. The note is empty if it is not, or that is unknown."""
+        # If the server is silent, the others must not time out one after another.
+        timer = asyncio.get_running_loop().call_later(seconds, self._shared.write_note, account, "")
+        reason = ""
+        try:
+            return await login()
+        except NeedsSsh as need:
+            reason = need.reason
+            raise
+        finally:
+            timer.cancel()
+            self._shared.write_note(account, reason)
 
 
 class _LoginQueue:
@@ -90,6 +134,13 @@ class _LoginQueue:
         self._position.release()
 
 
-def server_key(target: SshTarget) -> Hashable:
-    """Return the key that identifies a server and the route to it."""
-    return target.address, target.port, target.jumps, target.proxy_command
+def first_hop(target: SshTarget, *, shares_jumps: bool) -> Hashable:
+    """Return the key of the server at which a login to `target` opens its first new connection.
+
+    The built-in client `shares_jumps`: it logs in to a jump host once, and reaches its hosts through that connection.
+    """
+    if target.proxy_command:
+        return target.proxy_template
+    if target.jumps and not shares_jumps:
+        return target.jumps[0].address, target.jumps[0].port or 22, ()
+    return target.address, target.port, target.jumps

@@ -89,6 +89,7 @@ class SshTarget:
     forward_agent: bool
     jumps: tuple[Jump, ...]
     proxy_command: str | None
+    proxy_template: str | None  # the ProxyCommand with its tokens, such as %h
     family: socket.AddressFamily
     bind_address: str | None
     service_class: int | None  # from IPQoS
@@ -274,6 +275,7 @@ class _TargetBuilder:
             proxy_command=None
             if proxy is None or proxy.lower() == "none"
             else expand(proxy, self._host, self._settings),
+            proxy_template=proxy,
             family=self._family(),
             bind_address=self.text("bindaddress"),
             service_class=read_class(" ".join(words_of(values.get("ipqos", ""))), self._place("ipqos")),

@@ -12,7 +12,13 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer, UntrustedHost
 from pyplay.transport.connection.login.certificates import read_blobs, validity_notes
 from pyplay.transport.connection.login.host_key_texts import changed_key_message, unknown_key_message
-from pyplay.transport.connection.login.texts import DEFAULT_IDENTITIES, DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
+from pyplay.transport.connection.login.texts import (
+    DEFAULT_IDENTITIES,
+    DENIED,
+    FEWER_KEYS_HINT,
+    TOO_MANY_FAILURES,
+    was_dropped_on_route,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -37,12 +43,13 @@ class LoginFailure:
     """Why a login failed.
 
     `transient` is whether trying again may help. `before_banner` is whether the server closed the connection before it
-    sent its banner. `kind` is the error to raise.
+    sent its banner, and `dropped_on_route` whether a jump host did that. `kind` is the error to raise.
     """
 
     reason: str
     transient: bool = False
     before_banner: bool = False
+    dropped_on_route: bool = False
     kind: type[HostUnreachable] = HostUnreachable
 
 
@@ -112,7 +119,13 @@ def _explain_unresolved_name(match: re.Match[str], _: PromptAnswerer) -> LoginFa
 def _explain_dropped(match: re.Match[str], _: PromptAnswerer) -> LoginFailure:
     before_banner = "kex_exchange_identification" in match[0] and ("closed" in match[0] or "reset" in match[0])
     kind = NoAnswer if "kex_exchange_identification" in match.string else HostUnreachable
-    return LoginFailure(match[0].strip(), transient=True, before_banner=before_banner, kind=kind)
+    return LoginFailure(
+        match[0].strip(),
+        transient=True,
+        before_banner=before_banner,
+        dropped_on_route=was_dropped_on_route(match.string),
+        kind=kind,
+    )
 
 
 def _explain_too_many_keys(match: re.Match[str], _: PromptAnswerer) -> LoginFailure:

@@ -21,7 +21,7 @@ from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer
 from pyplay.base.source.paths import is_socket
 from pyplay.transport.connection.base import SUBSYSTEM
 from pyplay.transport.connection.login.config import SshConfigError
-from pyplay.transport.connection.login.queues import DroppedBeforeBanner, LoginQueues, server_key
+from pyplay.transport.connection.login.queues import DroppedBeforeBanner, LoginQueues, first_hop
 from pyplay.transport.connection.login.table import SSH_KEYWORDS
 from pyplay.transport.connection.login.target import plan_login
 from pyplay.transport.connection.login.texts import PASSPHRASE_ATTEMPTS
@@ -83,12 +83,13 @@ class OpensshTransport:
         ask_passphrase: AskPassphrase | None = None,
         warn: Callable[[str], None] = lambda _: None,
         trace: LoginTrace | None = None,
+        login_queues: LoginQueues | None = None,
     ) -> None:
         self._config, self._warn = config, warn
         self.ask, self.ask_passphrase = ask, ask_passphrase
         self.trace = trace
         self.slots = asyncio.Semaphore(MAX_CONCURRENT_LOGINS)
-        self.login_queues = LoginQueues()
+        self.login_queues = login_queues or LoginQueues()
         self._directory: Path | None = None
         self._numbers = count(1)
 
@@ -191,7 +192,7 @@ class OpensshConnection:
     async def _start(self, command: str, *, pty: bool) -> OpensshProcess:
         for attempt in range(self._options.retries + 1):
             outcome = await self._transport.login_queues.enter(
-                server_key(self._plan.target),
+                first_hop(self._plan.target, shares_jumps=False),
                 partial(self._log_in, command, pty=pty),
                 self._plan.target.connect_timeout,
             )
@@ -214,14 +215,11 @@ class OpensshConnection:
             login = _Login(self._options, self._plan, self._transport, self._lost)
             outcome = await login.run(command, self._fingerprints, pty=pty)
         target = self._plan.target
-        if (
-            isinstance(outcome, LoginFailure)
-            and outcome.before_banner
-            and not target.jumps
-            and not target.proxy_command
-        ):
+        is_direct = not (target.jumps or target.proxy_command)
+        if isinstance(outcome, LoginFailure) and (outcome.before_banner if is_direct else outcome.dropped_on_route):
             cause = DroppedBeforeBanner()
-            raise self._unreachable(f"port {target.port}: {cause}", NoAnswer) from cause
+            place = f"port {target.port}" if is_direct else "jump host"
+            raise self._unreachable(f"{place}: {cause}", NoAnswer) from cause
         return outcome
 
     @property

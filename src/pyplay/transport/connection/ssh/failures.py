@@ -39,7 +39,7 @@ def explain_login(error: Exception, target: SshTarget, offered: OfferedKeys, opt
         refusal = f"login as {target.user} was refused (tried: {', '.join(tried) or 'no key, no password'})"
         return f"{DENIED}: {refusal}{validity_notes(key.public_data for key in offered.keys)}"
     if isinstance(error, DroppedBeforeBanner):
-        return f"port {target.port}: {error}"
+        return f"jump host: {error}" if target.proxy_command else f"port {target.port}: {error}"
     if isinstance(error, asyncssh.DisconnectError) and TOO_MANY_FAILURES in error.reason:
         return f"port {target.port}: {error.reason} (offered: {', '.join(offered.tried)}); {FEWER_KEYS_HINT}"
     if isinstance(error, SlowLogin):

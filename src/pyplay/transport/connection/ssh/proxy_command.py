@@ -3,13 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import re
 import shutil
 import socket
 import subprocess
-from contextlib import suppress
+import tempfile
+from contextlib import ExitStack, contextmanager, suppress
+from typing import IO, TYPE_CHECKING
+
+from pyplay.transport.connection.login.texts import was_dropped_on_route
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
 
 EXIT_SECONDS = 1.0
+_MAX_ERROR_BYTES = 1 << 16
 
 
 def missing_program(command: str) -> str | None:
@@ -21,14 +30,32 @@ def missing_program(command: str) -> str | None:
     return word[1] if word and shutil.which(word[1]) is None else None
 
 
+@contextmanager
+def error_file(command: str | None) -> Generator[IO[bytes] | None]:
+    """Yield a file for the standard error of the proxy `command`, or None without a command or a temporary file."""
+    with ExitStack() as stack:
+        file = None
+        if command:
+            with suppress(OSError):
+                file = stack.enter_context(tempfile.TemporaryFile())
+        yield file
+
+
+def was_dropped(errors: IO[bytes] | None) -> bool:
+    """Whether the proxy that has written `errors` is an ssh whose jump host dropped the connection."""
+    if errors is None:
+        return False
+    return was_dropped_on_route(os.pread(errors.fileno(), _MAX_ERROR_BYTES, 0).decode("utf-8", "replace"))
+
+
 class ProxyCommands:
     """The proxy programs of one worker."""
 
     def __init__(self) -> None:
         self._running: list[subprocess.Popen[bytes]] = []
 
-    def start(self, command: str) -> socket.socket:
-        """Start a shell line and return the socket that is its input and output. Its standard error is dropped."""
+    def start(self, command: str, errors: IO[bytes] | None) -> socket.socket:
+        """Start a shell line and return the socket that is its input and output. `errors` gets its standard error."""
         self._running = [child for child in self._running if child.poll() is None]
         our_end, child_end = socket.socketpair()
         with child_end:
@@ -36,7 +63,7 @@ class ProxyCommands:
                 ["/bin/sh", "-c", f"exec {command}"],
                 stdin=child_end.fileno(),
                 stdout=child_end.fileno(),
-                stderr=subprocess.DEVNULL,
+                stderr=errors or subprocess.DEVNULL,
                 start_new_session=True,
             )
         self._running.append(child)

@@ -12,16 +12,17 @@ import random
 import shlex
 from contextlib import nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import IO, TYPE_CHECKING, Any
 
 import asyncssh
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer, UntrustedHost
 from pyplay.base.source.paths import is_socket
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.login.config import SshConfigError
 from pyplay.transport.connection.login.host_key_texts import changed_key_message, unknown_key_message
-from pyplay.transport.connection.login.queues import RETRY_DELAYS, DroppedBeforeBanner, LoginQueues, server_key
+from pyplay.transport.connection.login.queues import DroppedBeforeBanner, LoginQueues, first_hop
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.login.target import SshTarget, collect_arguments
 from pyplay.transport.connection.login.texts import TOO_MANY_FAILURES
@@ -32,9 +33,10 @@ from pyplay.transport.connection.ssh.coalesce import CoalescingTransport
 from pyplay.transport.connection.ssh.connection import SshConnection
 from pyplay.transport.connection.ssh.credentials import Credentials, LocalCredentials
 from pyplay.transport.connection.ssh.failures import describe_key, explain_login, known_key_location, timeout_message
+from pyplay.transport.connection.ssh.host_keys import is_small
 from pyplay.transport.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool
 from pyplay.transport.connection.ssh.pacing import pace_small_packets
-from pyplay.transport.connection.ssh.proxy_command import ProxyCommands, missing_program
+from pyplay.transport.connection.ssh.proxy_command import ProxyCommands, error_file, missing_program, was_dropped
 from pyplay.transport.connection.ssh.tcp import connect_socket
 from pyplay.transport.connection.ssh.tickets import has_gssapi, may_have_tickets
 from pyplay.transport.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin, await_login
@@ -68,14 +70,14 @@ class SshTransport:
         *,
         trace: LoginTrace | None = None,
         login_timeout: float = LOGIN_TIMEOUT,
-        login_pauses: tuple[float, ...] = RETRY_DELAYS,
+        login_queues: LoginQueues | None = None,
         hosts_per_jump: int = MAX_HOSTS_PER_JUMP,
     ) -> None:
         self._login_timeout = login_timeout
         self._credentials, self._trace = credentials or LocalCredentials(), trace
         self._proxies = ProxyCommands()
         self._jumps = JumpPool(self._login, hosts_per_jump)
-        self._login_queues = LoginQueues(login_pauses)
+        self._login_queues = login_queues or LoginQueues()
         # Failures are reported through exceptions; asyncssh's log would only duplicate them.
         logging.getLogger("asyncssh").setLevel(logging.DEBUG if trace else logging.CRITICAL)
         if trace:
@@ -101,12 +103,18 @@ class SshTransport:
 
     async def _login(self, options: ConnectionOptions, known: SshTarget | None = None) -> asyncssh.SSHClientConnection:
         target = known or await self._credentials.target(options)
+        account = replace(target, name=""), options.private_key, options.password is None
+        login = partial(self._login_with_retries, options, target)
+        return await self._login_queues.unless_ssh_is_needed(account, login, target.connect_timeout)
+
+    async def _login_with_retries(self, options: ConnectionOptions, target: SshTarget) -> asyncssh.SSHClientConnection:
+        server = first_hop(target, shares_jumps=True)
         attempts = max(1, target.attempts, options.retries + 1)
         for attempt in range(attempts):
             try:
                 with self._trace.login(options, target) if self._trace else nullcontext():
                     return await self._login_queues.enter(
-                        server_key(target), lambda: self._attempt(options, target), target.connect_timeout
+                        server, lambda: self._attempt(options, target), target.connect_timeout
                     )
             except HostUnreachable as error:
                 _fall_back_if_ssh_may_work(error, target)
@@ -158,20 +166,28 @@ class SshTransport:
             clients.append(_Client(known, target, jump_slot))
             return clients[-1]
 
-        with jump_slot.release_on_error() if jump_slot else nullcontext():
+        with (
+            jump_slot.release_on_error() if jump_slot else nullcontext(),
+            error_file(target.proxy_command) as proxy_errors,
+        ):
             try:
-                login = self._open(options, target, known, offered, jump_slot, client_factory)
-                return await await_login(
-                    login, lambda: any(client.keys_exchanged for client in clients), target.connect_timeout
-                )
+                login = self._open(options, target, known, offered, jump_slot, client_factory, proxy_errors)
+                try:
+                    return await await_login(
+                        login, lambda: any(client.keys_exchanged for client in clients), target.connect_timeout
+                    )
+                finally:
+                    if clients and clients[-1].new_key is not None:  # this adds it to the known hosts
+                        await self._credentials.decide_trust(options, target, clients[-1].new_key)
             except (OSError, asyncssh.Error, ValueError, EOFError) as error:
                 client = clients[-1] if clients else None
                 cause: Exception = error
                 if client and client.disconnect_reason.startswith(NO_COMMON_ALGORITHM):
                     # The server may disconnect first, and `error` then does not mention the algorithms.
                     cause = asyncssh.KeyExchangeFailed(client.disconnect_reason)
-                elif client and not client.has_banner and not target.proxy_command and _was_closed_by_peer(error):
-                    cause = DroppedBeforeBanner()
+                elif client and not client.has_banner and _was_closed_by_peer(error):
+                    if not target.proxy_command or was_dropped(proxy_errors):
+                        cause = DroppedBeforeBanner()
                 elif client and isinstance(error, TimeoutError):
                     cause = SlowLogin(timeout_message(target))
                 elif client and client.keys_exchanged and str(error) == LOGIN_EXPIRED_MESSAGE:
@@ -188,6 +204,7 @@ class SshTransport:
         offered: OfferedKeys,
         jump_slot: JumpSlot | None,
         client_factory: Callable[[], _Client],
+        proxy_errors: IO[bytes] | None,
     ) -> asyncssh.SSHClientConnection:
         # These may raise NeedsSsh, so they come before the socket is opened.
         extra_options: dict[str, Any] = {
@@ -209,7 +226,7 @@ class SshTransport:
                     "directory to PATH"
                 )
                 raise HostUnreachable(options.host, target.address, reason)
-            extra_options["sock"] = self._proxies.start(target.proxy_command)
+            extra_options["sock"] = self._proxies.start(target.proxy_command, proxy_errors)
         else:
             extra_options["sock"] = await connect_socket(target)
         if target.forward_agent and target.agent:
@@ -273,6 +290,7 @@ class _Client(asyncssh.SSHClient):
     def __init__(self, known: KnownKeys, target: SshTarget, jump_slot: JumpSlot | None) -> None:
         self._known, self._target, self._jump_slot = known, target, jump_slot
         self.key_error: Exception | None = None
+        self.new_key: asyncssh.SSHKey | None = None  # an unknown key that the options accept
         self.disconnect_reason = ""  # the reason that our side sent when it disconnected
         self._connection: asyncssh.SSHClientConnection | None = None
 
@@ -328,6 +346,10 @@ class _Client(asyncssh.SSHClient):
             return True
         if not self._known.trusted:
             if key in self._known.portless:
+                return True
+            # Disconnecting to ask costs a penalty, so it is done only if there is something to decide.
+            if self._target.checking in ("no", "accept-new") and not is_small(key, self._target.rsa_size):
+                self.new_key = key
                 return True
             self.key_error = _UnknownKey(key)
             return False
