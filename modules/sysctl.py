@@ -45,6 +45,8 @@ OPTIONS = {
     "returns": {"changed": "Whether the file or the kernel was changed."},
 }
 
+_DEFAULT_FILE = "/etc/sysctl.conf"
+_BOOT_DIRECTORIES = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d", "/lib/sysctl.d")
 # Some versions of procps report these errors and still exit with 0.
 _REFUSED = re.compile(r'^sysctl: setting key "[^"]+": (Invalid argument|Read-only file system)$', re.MULTILINE)
 
@@ -110,6 +112,15 @@ def has_unloaded_value(module: object, text: str) -> bool:
     return False
 
 
+def is_ignored_at_boot(path: str) -> bool:
+    """Whether `path` is /etc/sysctl.conf on a systemd host, and no link leads there. Source: sysctl.d(5)."""
+    if os.path.normpath(path) != _DEFAULT_FILE or not os.path.isdir("/run/systemd/system"):
+        return False
+    directories = (top for top in _BOOT_DIRECTORIES if os.access(top, os.R_OK))
+    read = (os.path.join(top, name) for top in directories for name in os.listdir(top) if name.endswith(".conf"))
+    return os.path.realpath(path) not in map(os.path.realpath, read)
+
+
 def run_sysctl(module, failure, *arguments, **result):
     """Run sysctl. If it could not set a value, fail with `result` and a message that starts with `failure`."""
     argv = ["sysctl"] + (["-e"] if module.args["ignoreerrors"] else []) + list(arguments)
@@ -128,6 +139,11 @@ def run(module):
     value = None if args["state"] == "absent" else normalize_value(args["value"])
     if value == "":
         module.fail("value is empty")
+    if value is not None and is_ignored_at_boot(path):
+        module.warn(
+            "this host does not read %s at boot, so a reboot loses the setting; "
+            "use a file such as `sysctl_file: /etc/sysctl.d/90-local.conf`" % path
+        )
     module.lock(path)
     try:
         original = replacing.Original(path)

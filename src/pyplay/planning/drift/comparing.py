@@ -82,9 +82,15 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
         if unread := unread_paths(manifest, states):
             not_probed = NotProbed(f"{_names_below(entry, unread) or 'some files'} cannot be read")
     note = "" if "groups" in names else _added_groups(entry, observed)
+    if key.kind == "sysctl" and not names and _is_not_in_effect(observed or {}):
+        note = "the kernel has another value than the file; check that the file is read at boot"
     if entry.reading and not note:  # if two stacks want it differently, the next apply of the other one will change it
         note = conflict_of_stacks(entry, ledger.arguments)
     return Comparison(observed, names, reason, not_probed or _unread_attributes(entry, observed), note, is_gone)
+
+
+def _is_not_in_effect(parameter: Attributes) -> bool:
+    return "live" in parameter and str(parameter["live"]).split() != str(parameter.get("value")).split()
 
 
 def _new_differences(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> list[Difference]:
