@@ -80,18 +80,33 @@ def test_a_conflict_is_reported_although_its_first_answer_was_lost(database):
         assert ledger.serial() == 1
 
 
+@pytest.mark.long
+def test_a_transaction_that_is_sent_in_parts_takes_effect_once(database):
+    blobs = {name: os.urandom(5 << 20) for name in "abc"}
+    with Relay(database) as relay, closing(ledger_at(relay.url, "default")) as ledger:
+        put(ledger, "first")
+        relay.trips.clear()
+        relay.cut = "answer"  # to its last part
+        ledger.write(Transaction(blobs=blobs))
+        assert sum(trip.startswith(b"Q") and b"pyplay_blobs" in trip for trip in relay.trips) > 0
+        assert (ledger.serial(), ledger.blobs(blobs)) == (2, blobs)
+
+
+def impatient(url):
+    return f"{url}&options=-clock_timeout%3D100"
+
+
 def test_a_long_transaction_holds_up_only_its_own_workspace(database):
-    impatient = f"{database}&options=-clock_timeout%3D100"
     with closing(ledger_at(database, "a")) as holding, holding.database.transaction("a"):
-        with closing(ledger_at(impatient, "b")) as other:
+        with closing(ledger_at(impatient(database), "b")) as other:
             put(other, "goes ahead")
-        with closing(ledger_at(impatient, "a")) as same, pytest.raises(LedgerError, match="lock timeout"):
+        with closing(ledger_at(impatient(database), "a")) as same, pytest.raises(LedgerError, match="lock timeout"):
             put(same, "waits")
 
 
 def test_a_writer_of_an_older_release_still_excludes_the_others(database):
     with (
-        closing(ledger_at(f"{database}&options=-clock_timeout%3D100", "a")) as ledger,
+        closing(ledger_at(impatient(database), "a")) as ledger,
         psycopg.connect(database) as old,
     ):
         put(ledger, "first")

@@ -168,9 +168,10 @@ def test_the_scopes_with_claims_of_other_hosts_are_found(ledger: Ledger) -> None
 
 def test_locks_on_different_resources_of_one_scope_do_not_conflict(ledger: Ledger) -> None:
     with Locks(ledger, "apply") as first, Locks(ledger, "apply") as second:
-        first.take([resource_lock("lb", "1"), scope_lock("web1")])
+        first.take([resource_lock("lb", "1"), scope_lock("web1"), resource_lock("lb", "3", shared_by="a")])
         second.take([resource_lock("lb", "2"), resource_lock("other lb", "1"), scope_lock("web2")])
-        assert len(ledger.locks()) == 5
+        second.take([resource_lock("lb", "3", shared_by="b")])
+        assert len(ledger.locks()) == 7
 
 
 def test_of_many_processes_that_want_one_lock_only_one_gets_it(ledger: Ledger) -> None:
@@ -194,6 +195,9 @@ def test_of_many_processes_that_want_one_lock_only_one_gets_it(ledger: Ledger) -
         ([resource_lock("lb", "1")], [resource_lock("lb", "1"), "b"]),
         ([resource_lock("lb", "1")], [scope_lock("lb")]),
         ([scope_lock("lb")], [resource_lock("lb", "1")]),
+        ([resource_lock("lb", "1", shared_by="a")], [resource_lock("lb", "1")]),
+        ([resource_lock("lb", "1")], [resource_lock("lb", "1", shared_by="a")]),
+        ([resource_lock("lb", "1", shared_by="a")], [scope_lock("lb")]),
     ],
 )
 def test_locks_are_taken_all_or_none(ledger: Ledger, held: list[str], wanted: list[str]) -> None:

@@ -95,9 +95,9 @@ def test_a_reference_that_is_written_during_the_search_counts(ledger):
     late = [Document("a new kind", "late", {"field": f"@{blob_of(ledger, 1)}"})]
 
     class Overtaken(type(ledger.database)):
-        def write(self, work, *, durable=False):
+        def transaction(self, workspace=None, *, durable=False):
             ledger.write(Transaction(put=late))
-            return super().write(work, durable=durable)
+            return super().transaction(workspace, durable=durable)
 
     with closing(Ledger(Overtaken(ledger.database.location), ledger.workspace, ledger.codec)) as slower:
         trim(slower, STACK, 1)

@@ -28,6 +28,8 @@ if TYPE_CHECKING:
 
 LAB = os.environ.get("PYPLAY_LAB")
 LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))
+IS_DEBIAN_13 = os.environ.get("LAB_SUITE") == "trixie"
+"""Whether the lab runs that release. It has no apt-key, and its host h3 has sudo-rs and the Rust coreutils."""
 
 
 def _pythons() -> list[Path]:

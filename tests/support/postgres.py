@@ -130,7 +130,7 @@ class Relay:
                 data = source.recv(1 << 20)
                 if not data:
                     return
-                if source is client and self.cut and b"COMMIT" in data:
+                if source is client and self.cut and data.endswith(b"COMMIT;\0"):
                     self._lose(upstream, data)
                     return
                 if source is client and last is upstream and not data.startswith(b"X"):  # X says goodbye

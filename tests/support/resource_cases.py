@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 import yaml
-from hosts import LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
+from hosts import IS_DEBIAN_13, LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
 from starts import run_command
 
 from pyplay.ledger.resources.declarations import Declarations
@@ -56,8 +56,11 @@ def rows(cases: dict[str, Any], having: str = "") -> list[Any]:
         named = [getattr(pytest.mark, name) for name in ("lab", "long") if case.get(name)]
         return [*named, pytest.mark.skipif(bool(missing), reason=f"needs {', '.join(missing)}")]
 
+    possible = {name: case for name, case in cases.items() if not (IS_DEBIAN_13 and "apt_key" in case)}
     return [
-        pytest.param(case, id=name, marks=marks(case)) for name, case in cases.items() if not having or having in case
+        pytest.param(case, id=name, marks=marks(case))
+        for name, case in possible.items()
+        if not having or having in case
     ]
 
 

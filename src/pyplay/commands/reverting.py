@@ -95,7 +95,8 @@ def report_unsettled(remover: Remover, stack: str, run: str = "") -> int:
     names = join_names([f"{describe(entry)} on {entry.key.scope}" for entry in entries])
     remover.print_line(f"Not reverted, because the outcome of an apply is unknown: {names}.")
     remover.print_line("Repeat this command when that apply has ended and the host answers.")
-    remover.print_line(remover.forget_hint({entry.key.scope for entry in entries}))
+    for hint in remover.forget_hint({entry.key.scope for entry in entries}):
+        remover.print_line(hint)
     return FAILED
 
 

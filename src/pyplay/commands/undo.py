@@ -36,7 +36,7 @@ from pyplay.commands.undo_choice import (
 )
 from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import move_change
-from pyplay.ledger.runs import RunRecord, amend, moves_since
+from pyplay.ledger.runs import RunRecord, amend, holders_of_running, moves_since
 from pyplay.planning.calls.login_guard import LoginGuard
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.debts import loaded_tasks
@@ -196,7 +196,9 @@ class Undoing:
         """Yield a line with the actions that the run may have begun without recording them, if there are any."""
         recorded = {removal.claim.name for removal in self._shown if removal.is_action}
         if names := [name for name in self._run.open_actions if name not in recorded]:
-            yield f"The run was cut off. Not undone, if they have begun: {join_names(names, 20)}."
+            is_running = holders_of_running(self._remover.ledger, [self._run])
+            state = "is still running" if is_running else "was cut off"
+            yield f"The run {state}. Not undone, if they have begun: {join_names(names, 20)}."
 
     def _notes(self, *, ask: bool) -> Iterator[str]:
         yield from self._remover.notes()

@@ -107,7 +107,7 @@ class _View:
         return self._ledger.tainted_or_protected(scope)
 
     def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
-        fetched = self._fetched().keys if keys and self._selection.keys else {}
+        fetched: Mapping[Key, LedgerEntry | None] = self._fetched().keys if keys and self._selection.keys else {}
         if all(key in fetched for key in keys):
             return {key: entry for key in keys if (entry := fetched[key]) is not None}
         return self._ledger.find(keys)

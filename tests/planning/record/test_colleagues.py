@@ -69,6 +69,15 @@ def test_applies_to_other_hosts_wait_only_if_both_change_one_thing(pyplay, deleg
     assert pyplay("drift").code == 0
 
 
+@pytest.mark.parametrize(("pool", "waits"), [("web1\nweb2\n", False), ("web1\n", True)], ids=["checks", "edits"])
+def test_a_file_in_which_an_apply_checks_a_line_can_be_checked_but_not_edited(pyplay, pool, waits):
+    write_site(pyplay, {"lineinfile": {"path": "pool", "line": "{{ inventory_hostname }}"}})
+    pyplay.write({"pool": pool})
+    with applying_to_web1(pyplay) as first:
+        second = pyplay(*APPLY, "--limit=web2")
+    assert (first.returncode, second.code, "has locked" in second.err) == (0, int(waits), waits), second
+
+
 def test_a_plan_leaves_the_intents_of_a_running_apply_on_a_shared_delegate(pyplay):
     pyplay.write({"validate": f"#!/bin/sh\ntouch begun\n{shell_wait(pyplay.root / 'go')}\n"})
     copy = {"dest": "{{ inventory_hostname }}.txt", "content": "x", "validate": f"{pyplay.root}/validate %s"}
@@ -86,6 +95,7 @@ def test_commands_tell_a_running_apply_from_a_crashed_one(pyplay):
         "regular run": ("site.yml", "--check"),
         "destroy plan": ("plan", "site.yml", "--destroy"),
         "drift": ("drift",),
+        "undo preview": ("undo", "last", "--check"),
         "status": ("status",),
         "runs": ("runs", "applied"),
     }
@@ -102,7 +112,7 @@ def test_commands_tell_a_running_apply_from_a_crashed_one(pyplay):
     for name in ("plan", "regular run", "destroy plan", "drift"):
         assert f"(process {process.pid}) has locked" in running[name], name
         assert "has locked" not in crashed[name], name
-    for name in ("plan", "regular run"):
+    for name in ("plan", "regular run", "undo preview"):
         assert ("was cut off" in running[name], "was cut off" in crashed[name]) == (False, True), name
     for name in ("status", "runs"):
         assert f"running, holds the lock {lock}" in running[name], name
@@ -122,7 +132,8 @@ def test_an_unreachable_host_gets_the_hint_to_forget_it(pyplay, words):
         True,
     )
     assert pyplay("ledger", "forget", "web2:*").code == 0
-    assert "unreachable" not in pyplay(*words).out
+    pyplay.write({"hosts": (pyplay.root / "hosts").read_text().replace("web2\n", "")})
+    assert "ledger forget" not in pyplay(*words).out
 
 
 def test_a_limited_prune_finds_its_orphans_on_a_host_outside_the_limit(pyplay):

@@ -41,9 +41,9 @@ CTRL_C = "signal.raise_signal(signal.SIGINT)"
 @pytest.mark.parametrize(
     ("method", "accident", "code"),
     [
-        ("Writer.write", CTRL_C, 99),
-        ("Writer.write", f"{CTRL_C}; {CTRL_C}; os._exit(70)", 99),
-        ("Writer.write", "raise LedgerError.of('ledger', 'the disk is full')", 1),
+        ("Writer.transaction_for", CTRL_C, 99),
+        ("Writer.transaction_for", f"{CTRL_C}; {CTRL_C}; os._exit(70)", 99),
+        ("Writer.transaction_for", "raise LedgerError.of('ledger', 'the disk is full')", 1),
         ("FrameReader.feed", CTRL_C, 99),
         ("Results._notify", "signal.raise_signal(signal.SIGTERM)", -signal.SIGTERM),
     ],
@@ -71,7 +71,7 @@ def test_a_recovered_file_whose_content_the_plan_did_not_know_is_reverted(pyplay
     """
     pyplay.write({"site.yml": play, "old": "original"})
     words = "site.yml", "--auto-approve"
-    driver = DRIVER.format(method="Writer.write", accident=f"{CTRL_C}; {CTRL_C}")
+    driver = DRIVER.format(method="Writer.transaction_for", accident=f"{CTRL_C}; {CTRL_C}")
     assert pyplay._run([sys.executable, "-c", driver, "apply", *words], "", {}).code == 99
     assert pyplay("destroy", *words).code == 0
     assert ((pyplay.root / "old").read_text(), (pyplay.root / "made").exists()) == ("original", False)

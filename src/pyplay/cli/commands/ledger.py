@@ -24,7 +24,7 @@ from pyplay.cli.tools import meanings
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.locks import describe
+from pyplay.ledger.locks import describe, is_dead
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.runs import holders_of_running, read_runs
 from pyplay.ledger.shown import details_of, summary_of
@@ -243,7 +243,8 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
     if holder_id is None:
         for held_by in holders:
             own_locks = {name: holder for name, holder in locks.items() if holder.id == held_by}
-            _print_line(f"{held_by}  {describe(own_locks)}")
+            state = " (that process has ended, so they block nobody)" if any(map(is_dead, own_locks.values())) else ""
+            _print_line(f"{held_by}  {describe(own_locks)}{state}")
     elif holder_id in holders:
         ledger.unlock(holder_id)
         _print_line(f"Unlocked {holder_id}")

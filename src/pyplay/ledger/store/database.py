@@ -31,13 +31,13 @@ class Statement(NamedTuple):
 
     Attributes:
         text: The SQL. If it has the marker `ROWS` and there are no `rows`, the statement is omitted.
-        count: How many rows it must alter or select. Any other number is a conflict.
+        row_count: How many rows it must alter or select. Any other number is a conflict.
     """
 
     text: str
     parameters: Sequence[Any] = ()
     rows: Sequence[Sequence[Any]] = ()
-    count: int | None = None
+    row_count: int | None = None
 
     @property
     def is_empty(self) -> bool:
@@ -46,7 +46,7 @@ class Statement(NamedTuple):
 
 
 def conflict() -> ConflictError:
-    """Return the error for a statement that did not have its `count`."""
+    """Return the error for a statement that did not have its `row_count`."""
     message = "another process changed the ledger in the meantime; nothing was written"
     return ConflictError.of("ledger-conflict", message, help="run the command again")
 
@@ -94,7 +94,7 @@ class Database(ABC):
     def write(self, workspace: str, statements: Sequence[Statement], *, durable: bool = False) -> None:
         """Run `statements` as one transaction, in one round trip. It takes effect once, even if the connection drops.
 
-        Raises ConflictError, and writes nothing, if one of them does not have its `count`.
+        Raises ConflictError, and writes nothing, if one of them does not have its `row_count`.
         """
         self._write(workspace, [statement for statement in statements if not statement.is_empty], durable=durable)
 

@@ -21,11 +21,12 @@ from pyplay.ledger.errors import ConflictError, DroppedError, LedgerError
 from pyplay.ledger.store.database import FULL_DISK, ROWS, Database, Row, Statement, conflict
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
 # Migrations, and all writers of releases before 0.9, hold this advisory lock exclusively. Other writers share it.
 _DATABASE_LOCK = int.from_bytes(b"pyplay")
 _WORKSPACE_LOCKS = int.from_bytes(b"play")  # the first half of the key of a workspace's advisory lock
+_MESSAGE_CHARACTERS = 1 << 24  # a larger transaction is sent in parts; the server's limit for one is 1 GB
 _RECEIPT_SECONDS = 3600
 _EXPIRED_RECEIPTS = """
     DELETE FROM pyplay_holders WHERE id IN (SELECT id FROM pyplay_holders
@@ -141,12 +142,11 @@ class Postgres(Database):
 
     def _begin(self, workspace: str | None, *, durable: bool) -> Iterable[str]:
         del durable  # every commit is durable
-        timeout = "SET LOCAL idle_in_transaction_session_timeout = '60s'"  # a dead controller must not block others
-        return (f"{_locking_begin(workspace)}; {timeout}",)
+        return (_locking_begin(workspace),)
 
     def _select(self, statements: Sequence[Statement]) -> list[list[Row]]:
         with self._connected() as connection:
-            cursor = connection.execute(self._script(connection, statements))
+            cursor = connection.execute("; ".join(self._bound(connection, each) for each in statements))
             results = [cursor.fetchall()]
             while cursor.nextset():
                 results.append(cursor.fetchall())
@@ -155,7 +155,8 @@ class Postgres(Database):
     def _run(self, statements: Sequence[Statement]) -> None:
         with self._connected() as connection:
             try:
-                connection.execute(self._script(connection, statements))
+                for message in _messages(self._bound(connection, each) for each in statements):
+                    connection.execute(message)
             except psycopg.errors.InvalidTextRepresentation:  # see `_with_count_check`
                 raise conflict() from None
 
@@ -190,7 +191,7 @@ class Postgres(Database):
                     "ON CONFLICT (id) DO UPDATE SET expires = excluded.expires, body = excluded.body "
                     "WHERE stored.body::bigint < excluded.body::bigint",
                     (name, number),
-                    count=1,
+                    row_count=1,
                 )
             ]
             if self._writes == 1:
@@ -202,19 +203,26 @@ class Postgres(Database):
             with self._connected() as connection:
                 connection.rollback()
 
-    def _script(self, connection: Any, statements: Sequence[Statement]) -> str:
-        """Return `statements` as one text, with their parameters."""
-        cursor = connection.cursor()
-        texts: list[str] = []
-        for statement in statements:
-            text = _with_count_check(statement)
-            parameters = list(statement.parameters)
-            if statement.rows:
-                rows = ", ".join([f"({', '.join('?' * len(statement.rows[0]))})"] * len(statement.rows))
-                text = text.replace(f"IN {ROWS}", f"IN (VALUES {ROWS})").replace(ROWS, rows)
-                parameters += (value for row in statement.rows for value in row)
-            texts.append(cursor.mogrify(self._adapt(text), parameters))
-        return "; ".join(texts)
+    def _bound(self, connection: Any, statement: Statement) -> str:
+        """Return the text of `statement` with its parameters."""
+        text = _with_count_check(statement)
+        parameters = list(statement.parameters)
+        if statement.rows:
+            rows = ", ".join([f"({', '.join('?' * len(statement.rows[0]))})"] * len(statement.rows))
+            text = text.replace(f"IN {ROWS}", f"IN (VALUES {ROWS})").replace(ROWS, rows)
+            parameters += (value for row in statement.rows for value in row)
+        return connection.cursor().mogrify(self._adapt(text), parameters)
+
+
+def _messages(texts: Iterable[str]) -> Iterator[str]:
+    """Join the `texts` of statements, as long as the result stays within `_MESSAGE_CHARACTERS`."""
+    message = ""
+    for text in texts:
+        if message and len(message) + len(text) > _MESSAGE_CHARACTERS:
+            yield message
+            message = ""
+        message += f"{text};"
+    yield message
 
 
 @cache
@@ -230,19 +238,20 @@ def _locking_begin(workspace: str | None) -> str:
     else:
         number = zlib.crc32(workspace.encode()) >> 1
         locks = f"pg_advisory_xact_lock_shared({_DATABASE_LOCK}), pg_advisory_xact_lock({_WORKSPACE_LOCKS}, {number})"
-    return f"BEGIN ISOLATION LEVEL READ COMMITTED; SELECT {locks}"
+    timeout = "SET LOCAL idle_in_transaction_session_timeout = '60s'"  # a dead controller must not block others
+    return f"BEGIN ISOLATION LEVEL READ COMMITTED; {timeout}; SELECT {locks}"
 
 
 def _with_count_check(statement: Statement) -> str:
-    """Return the text of `statement`, made to fail unless it has its `count`. The server then skips the COMMIT.
+    """Return the text of `statement`, made to fail unless it has its `row_count`. The server then skips the COMMIT.
 
     Plain SQL raises an error only through a value, here a text that is no number. The server's log shows that text.
     """
-    if statement.count is None:
+    if statement.row_count is None:
         return statement.text
     counted = statement.text if statement.text.startswith("SELECT") else f"{statement.text} RETURNING 1"
     failure = "CAST('pyplay: harmless write conflict, rows: ' || count(*) AS integer)"
-    return f"WITH counted AS ({counted}) SELECT {failure} FROM counted HAVING count(*) <> {statement.count}"  # noqa: S608
+    return f"WITH counted AS ({counted}) SELECT {failure} FROM counted HAVING count(*) <> {statement.row_count}"  # noqa: S608
 
 
 def _prefix_of(schema: str) -> str:

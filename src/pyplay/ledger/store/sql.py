@@ -216,7 +216,7 @@ class Ledger:
             statements = [
                 Statement(f"DELETE FROM pyplay_holders WHERE expires <= {now} AND id IN ({of_workspace})", [workspace]),
                 Statement(_DELETE_ABANDONED_LOCKS, [workspace]),
-                Statement(others_locks, [workspace, holder.id], count=len(seen)),
+                Statement(others_locks, [workspace, holder.id], row_count=len(seen)),
                 Statement(f"{others_locks} AND (name, holder) IN {ROWS}", [workspace, holder.id], seen, len(seen)),
                 Statement(
                     f"INSERT INTO pyplay_holders VALUES (?, {now} + ?, ?) ON CONFLICT DO NOTHING",
@@ -235,7 +235,7 @@ class Ledger:
         """Extend all locks of a holder; return whether it still had them."""
         statement = f"UPDATE pyplay_holders SET expires = {self.database.NOW} + ? WHERE id = ?"
         try:
-            self.database.write(self.workspace, [Statement(statement, [lease, holder_id], count=1)])
+            self.database.write(self.workspace, [Statement(statement, [lease, holder_id], row_count=1)])
         except ConflictError:
             return False
         return True

@@ -88,7 +88,7 @@ class Sqlite(Database):
                     count = len(self._select([statement])[0])
                 else:
                     count = connection.executemany(*_row_by_row(statement)).rowcount
-                if statement.count not in (None, count):
+                if statement.row_count not in (None, count):
                     raise conflict()
 
     def _hint(self, error: Exception) -> str:

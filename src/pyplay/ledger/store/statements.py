@@ -1,7 +1,7 @@
 """Turn a `Transaction` into SQL statements, which are sent together.
 
 This is the optimistic locking. A changed row is deleted and inserted again. It is deleted only if it still has the
-version that was read, and is inserted only if its key is free. Otherwise a statement does not have its `count`.
+version that was read, and is inserted only if its key is free. Otherwise a statement does not have its `row_count`.
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
@@ -23,15 +23,17 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Transaction
 
 RAISE_VERSION = (
-    Statement(f"SELECT 1 FROM pyplay_schema WHERE version > {len(MIGRATIONS)}", count=0),
+    Statement(f"SELECT 1 FROM pyplay_schema WHERE version > {len(MIGRATIONS)}", row_count=0),
     Statement(f"UPDATE pyplay_schema SET version = {len(MIGRATIONS)} WHERE version < {len(MIGRATIONS)}"),
 )
 """Mark the database as holding this release's rows. It is a conflict if a newer release has written to it."""
 
 _MAX_NAME_LENGTH = 400  # characters; PostgreSQL cannot index much more
+_SMALL_BLOB_BYTES = 1 << 14  # a larger one gets a statement of its own, which limits the size of statements
 _COUNT_WRITE = """
     INSERT INTO pyplay_workspaces AS stored VALUES (?, ?, 1)
     ON CONFLICT (workspace) DO UPDATE SET serial = stored.serial + 1"""
+_ADD_BLOBS = f"INSERT INTO pyplay_blobs VALUES {ROWS} ON CONFLICT DO NOTHING"
 _ADD_CHANGES = f"""
     INSERT INTO pyplay_changes SELECT workspace, column1, serial, column2, column3
     FROM (SELECT workspace, serial FROM pyplay_workspaces WHERE workspace = ?) AS own, (VALUES {ROWS}) AS added"""
@@ -59,7 +61,8 @@ def statements_for(transaction: Transaction, workspace: str, codec: RowCodec) ->
         Statement(f"INSERT INTO pyplay_stacks VALUES {ROWS} ON CONFLICT DO NOTHING", rows=list(stacks)),
         Statement(_ADD_CHANGES, (workspace,), changes),
         Statement(f"DELETE FROM pyplay_blobs WHERE (workspace, digest) IN {ROWS}", rows=removed_blobs),
-        Statement(f"INSERT INTO pyplay_blobs VALUES {ROWS} ON CONFLICT DO NOTHING", rows=blobs),
+        *(Statement(_ADD_BLOBS, rows=[row]) for row in blobs if len(row[-1]) > _SMALL_BLOB_BYTES),
+        Statement(_ADD_BLOBS, rows=[row for row in blobs if len(row[-1]) <= _SMALL_BLOB_BYTES]),
     ]
 
 
@@ -91,7 +94,7 @@ def _document_statements(transaction: Transaction, workspace: str) -> Iterator[S
     absent = [(workspace, row.kind, row.name) for row in transaction.unchanged if not row.version]
     with_version = f"FROM pyplay_documents WHERE (workspace, kind, name, version) IN {ROWS}"
     yield _for_each(f"SELECT 1 {with_version}", stored(transaction.unchanged))
-    yield Statement(f"SELECT 1 FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}", rows=absent, count=0)
+    yield Statement(f"SELECT 1 FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}", rows=absent, row_count=0)
     yield _for_each(f"DELETE {with_version}", stored([*transaction.remove, *transaction.put]))
     yield _for_each(f"INSERT INTO pyplay_documents VALUES {ROWS} ON CONFLICT DO NOTHING", new)
 
@@ -109,7 +112,7 @@ def _next_version(document: Document) -> int:
 
 def _for_each(text: str, rows: Sequence[Sequence[Any]]) -> Statement:
     """Return the statement that must alter or select one row of the table for each of `rows`."""
-    return Statement(text, rows=rows, count=len(rows))
+    return Statement(text, rows=rows, row_count=len(rows))
 
 
 def indexable(name: str) -> str:

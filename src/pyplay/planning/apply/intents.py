@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, cast
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
+from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import recording_transaction
 from pyplay.ledger.resources.model import Resource, text_digest
 from pyplay.planning.calls.examine import Finding, Terms, examine
@@ -158,9 +159,20 @@ def _announce(ledger_view: LedgerView, recorder: ItemRecorder, step: Step) -> Aw
     step = replace(step, tainted=recorder.taints_if_unfinished)
     ledger = ledger_view.ledger
     machine = step.scope or host
-    # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
-    for identity in ledger_view.machines.unreported.get(machine, ()):
-        update(ledger, partial(recording_transaction, ledger, {machine: identity}, replaces=False))
+
+    def note_error(error: BaseException | None) -> None:
+        if isinstance(error, LedgerError):
+            ledger_view.note_error(host, step.address, error)
+
+    try:
+        # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
+        for identity in ledger_view.machines.unreported.get(machine, ()):
+            update(ledger, partial(recording_transaction, ledger, {machine: identity}, replaces=False))
+    except LedgerError as error:
+        note_error(error)
+        raise
     reports = ledger_view.reports_of(host, step)
     ledger_view.note_intents(host, step.address, reports)
-    return ledger_view.intent_writer.add(reports)
+    written = ledger_view.intent_writer.add(reports)
+    written.add_done_callback(lambda _: written.cancelled() or note_error(written.exception()))
+    return written

@@ -125,7 +125,7 @@ def record_apply(
     stack = plan.ledger.stack if plan.ledger else stack_of(project)
     with closing(open_ledger(project)) as ledger, ExitStack() as exit_stack:
         held_locks = locks or exit_stack.enter_context(locks_of(project, ledger, f"apply {stack}"))
-        held_locks.take(_locks_for(plan, ledger))
+        held_locks.take(_locks_for(plan, ledger, held_locks.holder.id))
         held_locks.retake_if_suspended()
         # Find out what a crashed apply has left behind. Planning has done so, too, and if the hosts have been locked
         # ever since, no other apply can have crashed on them.
@@ -159,26 +159,28 @@ def record_apply(
         trim(ledger, stack, project.settings.undo_runs)
 
 
-def _locks_for(plan: Plan, ledger: Ledger) -> set[str]:
-    """Return the locks for the plan's hosts, and for the resources that it changes on delegates and endpoints."""
+def _locks_for(plan: Plan, ledger: Ledger, holder_id: str) -> set[str]:
+    """Return the locks for the plan's hosts, and for its resources on delegates and endpoints (see `lock_names`)."""
     hosts = {name for name, _ in planned_hosts(plan)}
     locks = set(map(scope_lock, hosts))
-    for key in _changed_resources(plan):
-        if key.scope not in hosts:
+    for key, changes in _resources_of(plan):
+        is_part = kind_of(key.kind).is_part
+        if key.scope not in hosts and (changes or is_part):
             # Two edits of one file would overwrite each other, even if they change different lines.
-            resource = ("path", key.id.file) if kind_of(key.kind).is_part else key.id
-            locks.add(resource_lock(key.scope, ledger.codec.digest(resource, secret=True)))
+            digest = ledger.codec.digest(("path", key.id.file) if is_part else key.id, secret=True)
+            locks.add(resource_lock(key.scope, digest, shared_by="" if changes else holder_id))
     return locks
 
 
-def _changed_resources(plan: Plan) -> Iterator[Key]:
+def _resources_of(plan: Plan) -> Iterator[tuple[Key, bool]]:
+    """Yield the resources that `plan` manages or removes, and whether it changes each."""
     for name, host in planned_hosts(plan):
         for step in host.steps:
-            yield from (key_of(name, step, resource) for resource in step.resources if resource.changes)
+            yield from ((key_of(name, step, resource), resource.changes) for resource in step.managed)
     for _, _, replacement in plan.replacements:
-        yield from (removal.key for removal in replacement.removals)
+        yield from ((removal.key, True) for removal in replacement.removals)
     if plan.orphans.prunes:
-        yield from (removal.key for removal in plan.orphans.removals if removal.changes)
+        yield from ((removal.key, True) for removal in plan.orphans.removals if removal.changes)
 
 
 def _why_stale(project: Project, plan: Plan, ledger: Ledger, changes: LastChanges, fingerprint: str) -> Iterable[str]:

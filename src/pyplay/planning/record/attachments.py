@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.base.source.read_log import Read
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Key
@@ -32,6 +33,7 @@ class LedgerNotes(NamedTuple):
         confirmed: The resources that the task still wants, but has not reported because the ledger is up to date.
             Each comes with the task's `Claim.claimant`.
         texts: The name and blob of the texts of the reported files (see `file_texts`).
+        error: Why the task's intents could not be written. The apply must then stop, whatever `rescue` would do.
     """
 
     reports: tuple[Report, ...]
@@ -40,6 +42,7 @@ class LedgerNotes(NamedTuple):
     disconnected: bool = False
     confirmed: tuple[tuple[Key, tuple[str, ...]], ...] = ()
     texts: tuple[tuple[str, bytes], ...] = ()
+    error: tuple[Diagnostic, ...] = ()
 
 
 class TaskReads(NamedTuple):

@@ -200,6 +200,9 @@ class LedgerRecorder(MachineTracker):
         self._pending_texts.update(notes.texts)
         if notes.intent_scopes:  # the task has written intents
             self._note_ended(result, notes)
+        if notes.error:
+            self.has_all_results = False
+            raise LedgerError(list(notes.error))
         if result.notify and not result.failed and notes.intent_scopes:
             return  # the scheduler has yet to notify the handlers, and until then only the intents record them
         if (

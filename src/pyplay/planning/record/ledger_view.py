@@ -25,8 +25,10 @@ from pyplay.planning.record.seen_machines import SeenMachines
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.errors import LedgerError
     from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
@@ -46,6 +48,7 @@ class _RunningTask:
         self.intent_scopes: set[str] = set()  # the scopes for which it has written intents
         self.confirmed: list[tuple[Key, tuple[str, ...]]] = []  # its resources that are recorded already, and for whom
         self.was_disconnected = False
+        self.error: tuple[Diagnostic, ...] = ()  # why its intents could not be written
         self.texts: dict[str, SentText] = {}  # what it has sent to files, by digest
 
 
@@ -161,6 +164,10 @@ class LedgerView:
         """Note that the task at `address` has lost its connection, so its call may never have reached the host."""
         self._running_task(host, address).was_disconnected = True
 
+    def note_error(self, host: str, address: str, error: LedgerError) -> None:
+        """Note that the intents of the task at `address` could not be written."""
+        self._running_task(host, address).error = tuple(error.diagnostics)
+
     def note_text(self, host: str, address: str, digest: str, text: SentText) -> None:
         """Note a text that the task at `address` has sent. It is saved if the task reports its file."""
         self._running_task(host, address).texts[digest] = text
@@ -188,7 +195,8 @@ class LedgerView:
         intent_scopes = tuple(scope for task in tasks for scope in task.intent_scopes)
         confirmed = tuple(claim for task in tasks for claim in task.confirmed)
         was_disconnected = any(task.was_disconnected for task in tasks)
-        if not (new_reports or machines or intent_scopes or confirmed):
+        error = next((task.error for task in tasks if task.error), ())
+        if not (new_reports or machines or intent_scopes or confirmed or error):
             return None
         texts = ()
         sent = {digest: text for task in tasks for digest, text in task.texts.items()}
@@ -196,7 +204,9 @@ class LedgerView:
             from pyplay.planning.drift.file_texts import blobs_for  # noqa: PLC0415
 
             texts = tuple(blobs_for(new_reports, sent, self._saved_texts, self.ledger.codec))
-        return LedgerNotes(tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed, texts)
+        return LedgerNotes(
+            tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed, texts, error
+        )
 
     def reports_of(self, host: str, step: Step) -> list[Report]:
         """Return what `step` reports to the ledger."""

@@ -40,6 +40,7 @@ class RuleRecords:
 
     def __init__(self, ledger: Ledger, reads: RoundReads, stack: str, *, is_planning: bool = False) -> None:
         self._ledger = ledger
+        self._reads = reads
         self._stack = stack
         self._is_planning = is_planning
         self._trigger_steps: dict[tuple[str, str], list[Step]] = {}  # those of `_trigger_tasks`, by host and address
@@ -47,12 +48,15 @@ class RuleRecords:
         self._started: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, as an ordered set
         self._lineages: dict[int, Lineage] = {}  # by play id
         self._claimed: dict[str, dict[tuple[str, ...], list[LedgerEntry]]] = {}
-        self._tainted_or_protected_in = cache(lambda scope: reads.view_for(scope).tainted_or_protected(scope))
+        self._tainted_or_protected_in = cache(self._read_tainted_or_protected)
         self._protections: dict[str, Protections] = {}
         self._tainted: dict[str, set[Key]] = {}
         self._entries: dict[str, Mapping[Key, LedgerEntry]] = {}
         # The rules of this run's tasks that set `prevent_destroy`. They override those in the ledger.
         self._applied_rules: defaultdict[str, dict[Key, list[Mapping[str, Any]]]] = defaultdict(dict)
+
+    def _read_tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
+        return self._reads.view_for(scope).tainted_or_protected(scope)
 
     def entries(self, scope: str) -> Mapping[Key, LedgerEntry]:
         """Return all entries of a scope."""

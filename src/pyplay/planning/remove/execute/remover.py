@@ -21,7 +21,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.documents import new_run, update
+from pyplay.ledger.documents import INTENT, new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
@@ -170,23 +170,30 @@ class Remover:
     def notes(self) -> tuple[str, ...]:
         """Return notes about the hosts that are skipped or unreachable."""
         if not self.unknown_hosts:
-            return (self.forget_hint(self._unreachable),) if self._unreachable else ()
+            return self.forget_hint(self._unreachable)
         names = ", ".join(sorted(self.unknown_hosts)[:5])
         if len(self.unknown_hosts) > 5:
             names += " …"
-        hint = "Check -i. `undo` and `destroy` reach a host that has left the inventory with `-i NAME, --limit NAME`."
+        hint = (
+            "Check -i. `undo` and `destroy` reach a host that has left the inventory with `-i NAME, --limit NAME`. "
+            "That also reverts what its tasks have changed on other hosts."
+        )
         return (
             f"Skipped because they are in the ledger but not in the inventory: {names}.",
             hint,
-            self.forget_hint(self.unknown_hosts | self._unreachable),
+            *self.forget_hint(self.unknown_hosts | self._unreachable),
         )
 
-    def forget_hint(self, hosts: Collection[str]) -> str:
-        """Return the sentence that says what to do if one of `hosts` no longer exists."""
+    def forget_hint(self, hosts: Collection[str]) -> tuple[str, ...]:
+        """Return the sentence that says what to do if one of `hosts` no longer exists, if they have records."""
+        if hosts:
+            hosts = {*self.ledger.scopes(), *(each.name for each in self.ledger.documents(INTENT))}.intersection(hosts)
+        if not hosts:
+            return ()
         name, host = (min(hosts), min(hosts)) if len(hosts) == 1 else ("a host", "HOST")
         workspace = ("--workspace", self.project.request.workspace) if self.project.request.workspace else ()
         command = shlex.join(("pyplay", "ledger", "forget", *workspace, f"{host}:*"))
-        return f"If {name} is permanently gone, remove its records with `{command}`."
+        return (f"If {name} is permanently gone, remove its records with `{command}`.",)
 
     @cached_property
     def machines(self) -> dict[str, Any]:

@@ -12,13 +12,14 @@ import tempfile
 from contextlib import ExitStack, contextmanager, suppress
 from typing import IO, TYPE_CHECKING
 
+from pyplay.transport.connection.login.queues import DroppedBeforeBanner
 from pyplay.transport.connection.login.texts import was_dropped_on_route
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
 EXIT_SECONDS = 1.0
-_MAX_ERROR_BYTES = 1 << 16
+_MAX_ERROR_BYTES = 1 << 10
 
 
 def missing_program(command: str) -> str | None:
@@ -41,11 +42,16 @@ def error_file(command: str | None) -> Generator[IO[bytes] | None]:
         yield file
 
 
-def was_dropped(errors: IO[bytes] | None) -> bool:
-    """Whether the proxy that has written `errors` is an ssh whose jump host dropped the connection."""
+def closed_error(errors: IO[bytes] | None) -> ConnectionError | None:
+    """Return why the proxy that has written `errors` has closed the connection, or None if it has not said."""
     if errors is None:
-        return False
-    return was_dropped_on_route(os.pread(errors.fileno(), _MAX_ERROR_BYTES, 0).decode("utf-8", "replace"))
+        return None
+    start = max(0, os.fstat(errors.fileno()).st_size - _MAX_ERROR_BYTES)
+    output = os.pread(errors.fileno(), _MAX_ERROR_BYTES, start).decode("utf-8", "replace")
+    if was_dropped_on_route(output):
+        return DroppedBeforeBanner()
+    lines = [line.strip() for line in output.splitlines() if line.strip()]
+    return ConnectionError(f"the ProxyCommand has failed: {'; '.join(lines[-2:])}") if lines else None
 
 
 class ProxyCommands:

@@ -36,7 +36,7 @@ from pyplay.transport.connection.ssh.failures import describe_key, explain_login
 from pyplay.transport.connection.ssh.host_keys import is_small
 from pyplay.transport.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool
 from pyplay.transport.connection.ssh.pacing import pace_small_packets
-from pyplay.transport.connection.ssh.proxy_command import ProxyCommands, error_file, missing_program, was_dropped
+from pyplay.transport.connection.ssh.proxy_command import ProxyCommands, closed_error, error_file, missing_program
 from pyplay.transport.connection.ssh.tcp import connect_socket
 from pyplay.transport.connection.ssh.tickets import has_gssapi, may_have_tickets
 from pyplay.transport.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin, await_login
@@ -186,8 +186,7 @@ class SshTransport:
                     # The server may disconnect first, and `error` then does not mention the algorithms.
                     cause = asyncssh.KeyExchangeFailed(client.disconnect_reason)
                 elif client and not client.has_banner and _was_closed_by_peer(error):
-                    if not target.proxy_command or was_dropped(proxy_errors):
-                        cause = DroppedBeforeBanner()
+                    cause = (closed_error(proxy_errors) or error) if target.proxy_command else DroppedBeforeBanner()
                 elif client and isinstance(error, TimeoutError):
                     cause = SlowLogin(timeout_message(target))
                 elif client and client.keys_exchanged and str(error) == LOGIN_EXPIRED_MESSAGE:
