@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from hosts import IS_DEBIAN_13
 from clusters import cluster_with
 from cores import NEW, needs_new
 from emulated_terminal import EmulatedTerminal
@@ -73,7 +74,7 @@ class Site:
         return json.loads(self.lab.pyplay("status", "site.yml", "--json", "-i", self.inventory).out)["rows"]
 
     def logins(self):
-        return int(self.lab.exec(HOST, "journalctl --sync; journalctl -t sshd | grep -c Accepted"))
+        return int(self.lab.exec(HOST, "journalctl --sync; journalctl -t sshd -t sshd-session | grep -c Accepted"))
 
 
 @pytest.fixture
@@ -193,7 +194,8 @@ def test_a_bootstrap_whose_new_user_has_no_sudo_is_taken_back_as_root(lab, site)
 def test_a_wrong_password_is_sent_once(lab, site, later):
     site.inventory = lab.inventory("ops", hosts=HOST, extra="ansible_become_password=ops-pass")
     site.write([{"shell": "echo ops:other | chpasswd; touch /etc/sudoers"}, *later])
-    assert "Incorrect sudo password" in site.run(*APPLY, code=2 if later else 0).partition(LOCKED_OUT)[2]
+    fails = later and not IS_DEBIAN_13  # within one connection, sudo-rs remembers that the password was right
+    assert "Incorrect sudo password" in site.run(*APPLY, code=2 if fails else 0).partition(LOCKED_OUT)[2]
     assert lab.exec(HOST, "journalctl -t sudo | grep -c 'authentication failure'") == "1\n"
 
 
