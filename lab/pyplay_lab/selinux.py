@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay_lab.image import SUITE, install_missing
+from pyplay_lab.image import install_missing
 from pyplay_lab.network import banner
 from pyplay_lab.system import LAB_DIR, LabError, discard, run, write
 from pyplay_lab.units import kill, pids, spawn
@@ -25,6 +25,7 @@ HOST_PACKAGES = {
     "qemu-system-x86_64": "qemu-system-x86",
     "ssh-keygen": "openssh-client",
 }
+SUITE = "bookworm"
 IMAGE_PACKAGES = (
     "linux-image-cloud-amd64 systemd-sysv udev openssh-server sudo python3 python3-apt python3-debian python3-selinux"
     " python3-semanage selinux-policy-default policycoreutils selinux-utils procps cron acl git patch unzip zstd"
