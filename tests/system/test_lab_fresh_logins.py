@@ -3,10 +3,10 @@
 import json
 
 import pytest
-from hosts import IS_DEBIAN_13
 from clusters import cluster_with
 from cores import NEW, needs_new
 from emulated_terminal import EmulatedTerminal
+from hosts import IS_DEBIAN_13
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 HOST = "h3"

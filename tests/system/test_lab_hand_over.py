@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from cores import OLD, needs_old, needs_python_2
 
@@ -34,7 +36,7 @@ def test_one_run_covers_both(lab) -> None:
         assert done.code == 0, done.out + done.err
         assert [lab.exec(host, "cat /etc/beside") for host in ("h1", "h2")] == ["2", "3"]
         assert lab.exec("h2", "cat /proc/sys/kernel/random/boot_id") != boot
-        assert "sshd: ops" not in lab.exec("h2", "sleep 1; ps -eo args")
+        assert not re.search("sshd(-session)?: ops", lab.exec("h2", "sleep 1; ps -eo args"))
     finally:
         for host in "h1", "h2":
             lab.exec(host, "groupdel handed; rm -f /etc/beside")

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from hosts import IS_DEBIAN_13
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -256,8 +257,13 @@ def prepared(lab, row: Row) -> Iterator[None]:
         yield
 
 
+def is_possible(row: Row) -> bool:
+    """The Rust `env` of Debian 13 swallows the `-S` that is meant for sudo."""
+    return not (IS_DEBIAN_13 and row.become.get("become_exe", "").startswith("env "))
+
+
 @pytest.mark.lab
-@pytest.mark.parametrize("row", MATRIX, ids=lambda row: row.what.replace("`", ""))
+@pytest.mark.parametrize("row", [row for row in MATRIX if is_possible(row)], ids=lambda row: row.what.replace("`", ""))
 def test_a_row_of_the_matrix(lab, row: Row) -> None:
     user = "odd" if row.shell else row.user
     where = inventory(
@@ -276,7 +282,9 @@ def test_a_row_of_the_matrix(lab, row: Row) -> None:
         assert f"said {user} {row.become.get('become_user', 'root')}, raw words" in text
     else:
         assert run.code in (2, 4), text
-        assert row.result in text
+        own_words, _, _ = row.result.partition(": ")
+        quotes_sudo_rs = IS_DEBIAN_13 and row.what.startswith("sudo: ") and "sudo-rs: " in text
+        assert (f"{own_words}: sudo-rs: " if quotes_sudo_rs else row.result) in text
     assert not re.search(r"\w+-pass|sesame", text)
 
 

@@ -106,7 +106,7 @@ def test_the_ledger_leads_to_a_home_in_an_unusual_location(lab: Any, apply) -> N
 
 
 def test_a_plan_warns_if_the_task_names_the_uid(lab: Any, apply) -> None:
-    lab.exec(HOST, "install -d -o 4000 /var/lib/former", check=True)
+    lab.exec(HOST, "mkdir /var/lib/former && chown 4000 /var/lib/former", check=True)
     lab.write("site.yml", SITE + "    - user: {name: other, uid: 4000}\n")
     assert "user other gets UID 4000, which already owns /var/lib/former:" in apply(
         ["ann"], ["red"], "plan", "site.yml"
@@ -116,7 +116,7 @@ def test_a_plan_warns_if_the_task_names_the_uid(lab: Any, apply) -> None:
 @pytest.mark.parametrize("removed_first", [False, True], ids=["removed last", "removed first"])
 def test_a_replacement_changes_no_owner_and_reports_the_home(lab: Any, apply, removed_first) -> None:
     if removed_first:  # as it is if pyplay did not create the home
-        lab.exec(HOST, "install -d -o 4000 /home/old", check=True)
+        lab.exec(HOST, "mkdir -p /home/old && chown 4000 /home/old", check=True)
     task = (
         "    - {name: Account, user: {name: %s, uid: %d}, vars: {pyplay_lifecycle: {create_before_destroy: false}}}\n"
     )

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from cores import NEW, needs_new
+from hosts import IS_DEBIAN_13
 
 pytestmark = [pytest.mark.lab, needs_new]
 
@@ -43,7 +44,8 @@ def run_step(lab, host, tasks):
 
 def three_ways(lab, setup, steps, reading, cleanup):
     """Return, for each step and each host, the tasks' statuses and the lines that the script `reading` prints."""
-    (lab.directory / "inventory").symlink_to(lab.inventory(hosts=" ".join(HOSTS)))
+    same_sudo = "ansible_become_exe=sudo-rs" if IS_DEBIAN_13 else ""  # h3 has no other, and it keeps another umask
+    (lab.directory / "inventory").symlink_to(lab.inventory(hosts=" ".join(HOSTS), extra=same_sudo))
 
     def on(host):
         try:

@@ -171,7 +171,7 @@ def test_a_resource_that_other_tasks_rely_on_is_removed_only_with_them(lab: Any)
 
 
 SHARED = """set -e; mkdir -p /srv/own /srv/given; cd /srv
-for name in own/seen own/mode own/first own/lines given/file login; do echo old >$name; done; chown -R plain: own"""
+for name in own/seen own/mode own/first own/lines given/file login; do echo old >$name; done; chown -R plain:plain own"""
 MIXED = """
 - {user: {name: app}, become: true}
 - {file: {path: /srv/app, state: directory, owner: app}, become: true}
