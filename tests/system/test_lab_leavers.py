@@ -26,7 +26,7 @@ SITE = """
 """
 WORK = """umask 077; echo home >~/.ssh/token; cp /bin/true ~/tool; chmod 4700 ~/tool; ln -s /etc/passwd ~/link
 mkdir /var/tmp/ann; echo draft >/var/tmp/ann/draft
-umask 007; mkdir /srv/red/deep; echo shared >/srv/red/deep/plan; echo "@yearly true" | crontab -
+umask 007; mkdir /srv/red/deep; chmod g+s /srv/red/deep; echo shared >/srv/red/deep/plan; echo "@yearly true" | crontab -
 """
 FILES = "/home /srv /var/tmp/ann /var/spool/cron /etc/passwd"
 STATE = f"find {FILES} -printf '%p %m %u %g\\n' | sort"

@@ -55,7 +55,7 @@ BUSYBOX = """
 usermod -s /bin/sh odd
 mkdir -p /opt/odd/bin /opt/odd/sbin /opt/odd/empty
 cd /usr/bin; cp -a busybox nohup python3 $(readlink python3) sudo crontab systemctl getent /opt/odd/bin
-cd /usr/sbin; cp -a useradd usermod userdel groupadd groupmod groupdel dropbear /opt/odd/sbin
+cd /usr/sbin; cp -a useradd usermod userdel groupadd groupmod groupdel unix_chkpwd dropbear /opt/odd/sbin
 for a in $(busybox --list); do [ -e /opt/odd/bin/$a ] || ln -s busybox /opt/odd/bin/$a; done
 dropbearconvert openssh dropbear /etc/ssh/ssh_host_ed25519_key /etc/odd.key
 systemctl stop ssh

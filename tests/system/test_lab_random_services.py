@@ -14,6 +14,10 @@ pytestmark = pytest.mark.lab
 
 HOST = "h3"
 NAMES = [f"drawn{number}" for number in range(8)]
+# systemd refuses a sixth start within ten seconds, and each change of the package starts the service.
+NO_START_LIMIT = """mkdir /etc/systemd/system/demo.service.d
+printf '[Unit]\\nStartLimitIntervalSec=0\\n' >/etc/systemd/system/demo.service.d/limit.conf
+"""
 UNIT = """[Unit]
 StartLimitIntervalSec=0
 [Service]
@@ -164,6 +168,7 @@ def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed
         return lab.exec(HOST, "dpkg -l | grep ^ii; cat /etc/demo.local; systemctl is-active demo; true")
 
     lab("reset", HOST)
+    lab.exec(HOST, NO_START_LIMIT, check=True)
     rng, inventory = random.Random(seed), ("-i", lab.inventory("root", hosts=HOST))
     handlers = [
         {"name": "Check", "command": "demo", "notify": "Restart"},

@@ -86,7 +86,7 @@ class Systemd:
         if rc != 0 and "Failed to parse bus message" in err:  # an old systemctl stops at a property that is new to it
             return dict(parse_properties(out), ActiveState=self.query("is-active", self.unit)[1].strip())
         if rc != 0 and self.module.args["scope"] != "global":
-            is_down = "System has not been booted with systemd" in err or "Failed to connect to bus" in err
+            is_down = "System has not been booted with systemd" in err or _NO_BUS.search(err)
             text = "systemd is not running here" if is_down else "cannot ask systemd about " + self.unit
             command = " ".join(self.base)
             self.module.fail("%s: %s" % (text, err.strip()), cmd=command, rc=rc, stdout=out, stderr=err)
@@ -107,6 +107,7 @@ class Systemd:
         return {"LoadState": "not-found"} if line is None else {"UnitFileState": line.group(2)}
 
 
+_NO_BUS = re.compile(r"Failed to connect to (\w+ scope )?bus")
 _TEMPLATE = re.compile(r"^(\S+@\.\w+)\s+(\S+)", re.MULTILINE)
 
 

@@ -143,7 +143,9 @@ class SshConnection:
         open_session: Any = getattr(connection, "create_session")  # noqa: B009  # its type is only partly known
         try:
             async with asyncio.timeout(SESSION_TIMEOUT):
-                _, process = await open_session(lambda: SshProcess(self._lost), encoding=None, **request, **pty_options)
+                _, process = await open_session(
+                    lambda: SshProcess(self._lost, has_terminal=pty), encoding=None, **request, **pty_options
+                )
         except TimeoutError as error:
             connection.abort()
             raise self._lost(None, f"no answer for {SESSION_TIMEOUT:g} s while starting a program") from error

@@ -35,8 +35,8 @@ RAW_TERMINAL_MODES = {
 class SshProcess(asyncssh.SSHClientSession[bytes]):
     """A program started over an SSH channel."""
 
-    def __init__(self, lost: Callable[[Exception], HostUnreachable]) -> None:
-        self._lost = lost
+    def __init__(self, lost: Callable[[Exception], HostUnreachable], *, has_terminal: bool) -> None:
+        self._lost, self._has_terminal = lost, has_terminal
         self._channel: Any = None
         self._out = ByteQueue()
         self._error = ByteQueue()
@@ -100,8 +100,8 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
         await self._writable.wait()
 
     def write_eof(self) -> None:
-        """Close standard input."""
-        if not self._ended.is_set() and not self._channel.is_closing():
+        """Close standard input, unless it is a terminal: OpenSSH ignores that, and Dropbear 2024 hangs up."""
+        if not self._has_terminal and not self._ended.is_set() and not self._channel.is_closing():
             self._channel.write_eof()
 
     async def read(self, size: int) -> bytes:
