@@ -295,5 +295,5 @@ def test_a_real_systemd_runs_programs_in_its_machine(programs: Path) -> None:
     options = ConnectionOptions(kind="machinectl", host="m1", address=".host", user="deploy")
     line = "id -un; echo err >&2; exit 7"
     assert over(options, lambda connection: output(connection, ["sh", "-c", line])) == (7, b"deploy\n", b"err\n")
-    with pytest.raises(HostUnreachable, match="Failed to connect to (system scope )?bus"):
+    with pytest.raises(HostUnreachable, match=r"Failed to connect to (system scope )?bus"):
         over(replace(options, address="absent"), lambda connection: output(connection, ["true"]))
