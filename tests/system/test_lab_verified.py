@@ -9,6 +9,7 @@ import re
 from typing import NamedTuple
 
 import pytest
+from hosts import IS_DEBIAN_13
 from seeds import seeds
 
 pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")]
@@ -77,6 +78,7 @@ class Described(NamedTuple):
     is_revertible: bool = False
 
 
+VALIDATION = "absent" if IS_DEBIAN_13 else "detect"  # the visudo of sudo-rs cannot read standard input
 DESCRIBED = {
     "alternatives": Described(
         {"name": "own", "path": "/usr/bin/true", "link": "/usr/local/bin/own"},
@@ -116,9 +118,9 @@ DESCRIBED = {
         "sed -i /^plain/d /etc/security/limits.conf",
     ),
     "sudoers": Described(
-        {"name": "own", "user": "plain", "commands": "/usr/bin/true"},
+        {"name": "own", "user": "plain", "commands": "/usr/bin/true", "validation": VALIDATION},
         "test -e /etc/sudoers.d/own",
-        "rm /etc/sudoers.d/own",
+        "rm -f /etc/sudoers.d/own",
     ),
 }
 PREPARE = "truncate -s 16M /srv/disk; echo '# de_DE.UTF-8 UTF-8' >/etc/locale.gen; echo '[own]' >/etc/own.ini"
@@ -139,7 +141,7 @@ def test_described_modules_are_watched_and_reverted_as_the_manual_says(lab):
     write(lab, *({"name": name, f"community.general.{name}": each.options} for name, each in DESCRIBED.items()))
     planned = json.loads(run(lab, "plan site.yml --json"))["groups"][0]["steps"]
     assert {step["task"] for step in planned if step["verdict"] != "none"} == set(DESCRIBED)
-    run(lab, "apply site.yml --auto-approve")
+    assert run(lab, "apply site.yml --auto-approve").count("fstype: ext4") == 1
     assert existing() == set(DESCRIBED)
     run(lab, "drift")
 

@@ -158,7 +158,7 @@ class ShownArguments:
         for name, value in self._given.items():
             values = value if is_list(value) else [value]
             is_value_shown = values and shown_values.issuperset(map(str, values))
-            if is_value_shown or self._table.names.get(name) in shown_attributes:
+            if is_value_shown or self._table.names.get(name, name) in shown_attributes:
                 shown.add(name)
         # An argument with an unknown value counts as shown only if the resources were previewed with present values.
         return {name for name in shown if self._step.assumed or is_known(self._given[name])}
