@@ -73,6 +73,16 @@ def path_of_descriptor(descriptor: int) -> str | None:
     return None
 
 
+def anonymous_file(label: str) -> int:
+    """Return the descriptor of a new file without a path, in memory if possible. `label` only helps debugging."""
+    if hasattr(os, "memfd_create"):
+        return os.memfd_create(label)
+    import tempfile  # noqa: PLC0415  # rarely needed, and slow to import
+
+    with tempfile.TemporaryFile() as stream:
+        return os.dup(stream.fileno())
+
+
 class BusyClock:
     """Measures for how long this process has had work to do, as opposed to sleeping or waiting for an answer.
 

@@ -18,10 +18,10 @@ from functools import partial
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.portable import anonymous_file
 from pyplay.executor.preload import load
 from pyplay.executor.zygote import Zygote
 from pyplay.language.playbook.model import Block, Task, TaskKind
-from pyplay.language.variables.log import open_memory
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -48,7 +48,7 @@ def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> 
         zygote = Zygote(load, partial(_set_up_inherited, inputs))
         zygote.send_setup([log])
         return zygote
-    memory = open_memory()
+    memory = anonymous_file("pyplay-inputs")
     with open(memory, "wb") as stream:  # noqa: PTH123  # `memory` is a file descriptor, not a path
         stream.write(pickled)
         stream.flush()

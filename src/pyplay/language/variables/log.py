@@ -18,6 +18,7 @@ import struct
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.portable import anonymous_file
 from pyplay.language.variables import codec
 
 if TYPE_CHECKING:
@@ -67,21 +68,11 @@ class LogEntry(NamedTuple):
     shared: bool
 
 
-def open_memory() -> int:
-    """Return the file descriptor of a new anonymous file, in memory if the system supports that."""
-    if hasattr(os, "memfd_create"):
-        return os.memfd_create("pyplay-variables")
-    import tempfile  # noqa: PLC0415  # rarely needed, and slow to import
-
-    with tempfile.TemporaryFile() as stream:
-        return os.dup(stream.fileno())
-
-
 class LogWriter:
     """Appends changes. Readers in forked processes use `fd`; `position` is the log's length."""
 
     def __init__(self) -> None:
-        self.fd = open_memory()
+        self.fd = anonymous_file("pyplay-variables")
         self.position = 0
         self._capacity = 0
         # the last values written, and a packed reference to their payload

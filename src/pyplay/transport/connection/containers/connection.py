@@ -12,10 +12,10 @@ import os
 import re
 import secrets
 import shutil
-import tempfile
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.portable import anonymous_file
 from pyplay.transport.connection.containers.base import PRIVATE_FILE, EngineTarget
 from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.connection.local import LocalConnection
@@ -204,11 +204,7 @@ def _last_lines(output: bytes | bytearray, lead: str = "") -> str:
 
 def _private_file(text: str) -> int:
     """Return the file descriptor of an anonymous file that holds `text`, in memory if possible."""
-    if hasattr(os, "memfd_create"):
-        file = os.memfd_create("private")
-    else:
-        with tempfile.TemporaryFile() as unnamed:
-            file = os.dup(unnamed.fileno())
+    file = anonymous_file("private")
     os.write(file, text.encode())
     os.lseek(file, 0, os.SEEK_SET)
     return file

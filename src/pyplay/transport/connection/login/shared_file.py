@@ -9,6 +9,8 @@ import fcntl
 import os
 from contextlib import suppress
 
+from pyplay.base.portable import anonymous_file
+
 _opened: list[int] = []
 
 
@@ -16,7 +18,7 @@ def open_shared_file() -> None:
     """Open the file, unless it is open. If that fails, each worker coordinates only its own logins."""
     if not _opened:
         with suppress(OSError):
-            descriptor = _anonymous_file()
+            descriptor = anonymous_file("pyplay-logins")
             fcntl.fcntl(descriptor, fcntl.F_SETFL, os.O_APPEND)
             _opened.append(descriptor)
 
@@ -24,12 +26,3 @@ def open_shared_file() -> None:
 def shared_file() -> int | None:
     """Return the file's descriptor, if this process or one of its ancestors has opened it."""
     return _opened[0] if _opened else None
-
-
-def _anonymous_file() -> int:
-    if hasattr(os, "memfd_create"):
-        return os.memfd_create("pyplay-logins")
-    import tempfile  # noqa: PLC0415  # slow to import
-
-    with tempfile.TemporaryFile() as file:
-        return os.dup(file.fileno())
