@@ -33,6 +33,7 @@ from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.observed import accept_observed, observed_by_machine, observed_notes
 from pyplay.planning.drift.reader_views import GroupRead
 from pyplay.planning.drift.state_reader import StateReader, deciding_claim
+from pyplay.planning.model.removals import IS_PUBLIC
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.done_commands import forget_command_path, record_command_paths, recorded_command_paths
 from pyplay.planning.record.hosts import resolve_intents
@@ -42,6 +43,7 @@ from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, s
 from pyplay.planning.record.rebuilt_hosts import forget_rebuilt, missing_stacks
 from pyplay.planning.record.unread_trees import unread_trees
 from pyplay.planning.render.host_names import host_groups
+from pyplay.planning.render.private_files import counted
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
@@ -85,6 +87,8 @@ def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, A
 
 def _shown_diff(project: Project, diff: Mapping[str, Any]) -> str:
     """Return what may be shown of `diff`. No task is behind it, so both sides are old text."""
+    if not (project.shows_private_text or diff.get(IS_PUBLIC)):
+        return counted(diff_text(diff, safe=str))
     shown = mask_value([project.secret_files.shown(diff, old_text.Writer())], project.secrets.mask)
     return diff_text(shown, safe=str, context=max(0, project.settings.diff_context))
 

@@ -100,7 +100,8 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
         watch(project, console)
         with console.reporting():
             made = _make(project, console, destroy=request.destroy)
-            document = making.describe(project, made, brief=request.brief and not project.options.verbosity)
+            brief = request.brief and not project.options.verbosity
+            document = making.describe(project, made, shows_private=project.shows_private_text, brief=brief)
             return Planned(document, console, _check_key(project, made), made.is_complete)
     from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
 
@@ -110,7 +111,12 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
     if project.settings.diff_reveal:
         hint = "a saved plan could expose secrets; omit -o, or unset PYPLAY_DIFF_REVEAL"
         raise OptionsError.of("plan-option", "a plan cannot be saved with the setting diff_reveal", help=hint)
-    plan_file.write_proposal(request.out, proposal, key, VERSION)
+    with_diff = project.shows_private_text
+    documents = {
+        with_diff: proposal.document,
+        not with_diff: making.describe(project, proposal.plan, shows_private=not with_diff),
+    }
+    plan_file.write_proposal(request.out, replace(proposal, document=documents[False]), documents[True], key, VERSION)
     return Planned(proposal.document, console, _check_key(project, proposal.plan), proposal.plan.is_complete)
 
 
@@ -221,7 +227,7 @@ def propose(
             watch(project, console)
         with console.reporting():
             made = _make(project, console, early_locks, destroy=destroy)
-            document = making.describe(project, made)
+            document = making.describe(project, made, shows_private=project.shows_private_text)
             snapshot = taking.take_snapshot(reads, project, made)
     return Proposal(plan=made, document=document, options=request.options(), snapshot=snapshot), project, console
 

@@ -137,7 +137,7 @@ def confirm(
     """
     project, console, removals = remover.project, remover.console, orphans.removals
     hide = partial(mask_value, mask=project.secrets.mask)
-    document = orphans_document(orphans, hide, partial(diff_text, safe=str))
+    document = orphans_document(orphans, hide, partial(diff_text, safe=str), shows_private=project.shows_private_text)
     document |= host_groups(by_scope(removals), project.inventory, hide)
     write_removals(console.output, document)
     if project.secret_files.has_hidden:

@@ -124,6 +124,11 @@ class Project:
         settings, starts = self.settings, (".", *self.request.playbooks[:1])
         return settings.ledger != "never" and bool(settings.ledger_url or any(map(directories_with_ledger, starts)))
 
+    @property
+    def shows_private_text(self) -> bool:
+        """Whether a plan, drift report or preview may show the text of files that are not world-readable."""
+        return self.request.diff or self.settings.diff_reveal
+
     @cached_property
     def secret_files(self) -> SecretFiles:
         """The files whose old text no diff may show."""

@@ -31,6 +31,7 @@ _BECOME_PASSWORDS = o.BECOME_PASSWORDS  # only the passwords: the ledger records
     WORKSPACE,
     LOCK,
     o.INVENTORY,
+    o.DIFF,
     o.FORKS,
     o.PROJECT,
     o.CONNECTION,

@@ -12,7 +12,7 @@ from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 
 
 @click.command(cls=o.Command)
-@o.shared(FORMAT, NO_DIFF, o.COMMON)
+@o.shared(FORMAT, o.DIFF, NO_DIFF, o.COMMON)
 @click.argument("path", metavar="PLAN")
 def command(*, path: str, verbose: int, **params: Any) -> int:
     """Show a saved plan."""
@@ -23,7 +23,7 @@ def command(*, path: str, verbose: int, **params: Any) -> int:
     from pyplay.planning.file.plan_file import read_document  # noqa: PLC0415
     from pyplay.run.console import Console  # noqa: PLC0415
 
-    document = read_document(path, find_key(os.environ))
+    document = read_document(path, find_key(os.environ), shows_private=params["diff"])
     settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # str paths
     console = Console(settings, RunOptions(verbosity=verbose), SecretTexts())
     show(document, console, format_of(params), no_diff=params["no_diff"])

@@ -35,6 +35,13 @@ def text_digest(text: str) -> str:
     return hashlib.sha1(text.encode("utf-8", "surrogateescape"), usedforsecurity=False).hexdigest()
 
 
+def is_open_to_others(path: Attributes) -> bool:
+    """Whether the mode of a path lets every user read it or, for a directory, enter it."""
+    return str(path.get("mode")).endswith(
+        ("1", "3", "5", "7") if path.get("type") == "directory" else ("4", "5", "6", "7")
+    )
+
+
 class Change(StrEnum):
     """What happens to a resource."""
 

@@ -218,6 +218,8 @@ class AppliedCalls:
         shows_diffs = self._item.task.diff in (None, True) and not self._item.outcome.private
         has_diff = step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
         is_edited = not has_same_state(planned, finding.resources)
+        is_public = set(finding.readable_files.values()) == {True}
+        shows_diffs &= is_public or self._item.context.options.diff
         if step and is_edited and has_diff and shows_diffs and not self._checks.hides_values():
             lines += edited_lines(step, finding.result.get("diff"), self._item.base.environment.secrets)
         if not (self.settled and is_edited):

@@ -33,7 +33,7 @@ from pyplay.planning.apply.rereads import repeats
 from pyplay.planning.apply.task_checks import call_of
 from pyplay.planning.apply.transfers import changed_push, is_repeatable_push
 from pyplay.planning.calls.direct_mode import DirectAccess
-from pyplay.planning.calls.examine import Terms, examine
+from pyplay.planning.calls.examine import Terms, examine, is_world_readable
 from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.render.contradictions import edited_lines, halting_result
 from pyplay.planning.render.document import HIDDEN
@@ -378,10 +378,12 @@ class ComparisonRun:
         has_text = step.diffs or (isinstance(content, str) and may_show_content)
         if not (has_text and resource.id.kind in ("path", "part") and len(step.calls) == 1):
             return []
-        with suppress(KeyError, TypeError, ValueError, *_CANNOT_PROBE):
-            result = await remote.module(
-                "ansible.builtin.slurp", {"src": resource.writes[0]} if resource.writes else {}
-            )
+        with suppress(LookupError, TypeError, ValueError, *_CANNOT_PROBE):
+            path = resource.writes[0]
+            is_public = all(step.readable_files.values()) and await is_world_readable(remote, path)
+            if not (is_public or self._run.context.options.diff):
+                return []
+            result = await remote.module("ansible.builtin.slurp", {"src": path})
             now = {"before": base64.b64decode(result["content"]).decode(), "after": content}
             return edited_lines(step, now, self._run.base.environment.secrets)
         return []

@@ -25,6 +25,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import SENT_FILES
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadResourceError, mapping_of, resources_of
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.calls.protocol import (
     AS_APPROVED,
     CONTRADICTED,
@@ -37,11 +38,13 @@ from pyplay.planning.calls.protocol import (
     UNSURE,
     Check,
     Finding,
+    observing_call,
     surveys_of,
     take_machine_id,
 )
 from pyplay.planning.calls.routes import machine_identity_of
 from pyplay.planning.model.values import to_stored
+from pyplay.remote.module_utils.readability import BARRIERS, is_public
 from pyplay.tasks.parts import PREFETCHED
 from pyplay.tasks.remote import TaskRemote
 
@@ -50,13 +53,15 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
     from pyplay.ledger.resources.declarations import DesiredResources
-    from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call
     from pyplay.tasks.actions.base import Remote
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.transport.shipping.build import BuiltModule
 
 JOB_STATUS = "async_status"
+_MAX_FILES = 100  # whose readability one call reports
+_MAX_PATH = 4096
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -193,6 +198,13 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
     )
 
 
+async def is_world_readable(remote: Remote, path: str) -> bool:
+    """Whether every user of the host can read the file `path`. Raises as `Remote.module` does."""
+    file = ResourceId("path", path)
+    finding = await examine(remote, *observing_call([file], {file: {"content": False}}), Terms(is_probe=True))
+    return finding.readable_files.get(path, False)
+
+
 async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None:
     """Return a digest of the cloud account and region that a call leads to, or None if its module cannot tell."""
     declaration = None if traits_of(name).name else cast("TaskRemote", remote).declaration(name)
@@ -294,7 +306,7 @@ class _Examiner:
         terms = self._terms
         instructions: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
         if terms.is_probe:
-            instructions["measure"] = True  # a plan shows what a directory holds that would be removed
+            instructions["measure"] = True  # a plan needs what a removed directory holds, and who can read a file
         if terms.differences:
             instructions["differences"] = True
         if terms.user_directories:
@@ -329,6 +341,8 @@ class _Examiner:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure = bool(result.pop(UNSURE, False))
+        barriers = result.pop(BARRIERS, None)
+        files = list(barriers.items())[:_MAX_FILES] if is_map(barriers) else []
         self_reported = take_machine_id(result)  # and the host key
         machine: Mapping[str, Any] = {}
         if self._terms.identify and (self_reported or resources):
@@ -342,6 +356,7 @@ class _Examiner:
             check=self._validate,
             machine=machine,
             is_as_approved=is_as_approved,
+            readable_files={path[:_MAX_PATH]: is_public(barrier) for path, barrier in files},
         )
 
     def _validate(self, resources: tuple[Resource, ...], result: ResultView) -> tuple[Resource, ...]:

@@ -99,6 +99,7 @@ class Finding:
         machine: The identity of the machine that answered (see `ledger.machines`), if `Terms.identify` asked for it.
         is_as_approved: Whether the host just confirmed the approved resources, as `Terms.brief` allows.
         ids: The ids of the cloud resources that the call manages, as far as they exist.
+        readable_files: For a probe or a contradiction, whether each file of the call is world-readable.
     """
 
     result: Result
@@ -110,3 +111,4 @@ class Finding:
     machine: Mapping[str, Any] = field(default_factory=dict[str, Any])
     is_as_approved: bool = False
     ids: tuple[str, ...] = ()
+    readable_files: Mapping[str, bool] = field(default_factory=dict[str, bool])

@@ -29,7 +29,8 @@ from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.readings import manifest_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.planning.calls.examine import Terms, examine, place_of
+from pyplay.ledger.resources.model import is_open_to_others
+from pyplay.planning.calls.examine import Terms, examine, is_world_readable, place_of
 from pyplay.planning.calls.protocol import IDS, TREES, observing_call
 from pyplay.planning.drift.command_paths import CommandPath, is_done
 from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
@@ -48,6 +49,7 @@ from pyplay.planning.drift.prober import (
 from pyplay.planning.drift.read_options import is_read_in_full
 from pyplay.planning.drift.replaying import Replayer
 from pyplay.planning.drift.trees import tree_request, tree_state
+from pyplay.planning.model.removals import IS_PUBLIC
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -212,7 +214,8 @@ class StateReader:
             remote = connect(claim.route, check_mode=True)
             digest = (answer.observed[key] or {})["content"]
             diff = await diff_with_host(remote, key.identity, applied, digest, limit)
-            answer.diffs[key] = diff
+            was_public = is_open_to_others(entry.attributes or {})
+            answer.diffs[key] = diff | {IS_PUBLIC: was_public and await is_world_readable(remote, key.identity)}
             room -= len(diff.get("after", ""))
 
     def _subjects(self) -> Iterator[tuple[LedgerEntry, Claim]]:

@@ -25,14 +25,17 @@ if TYPE_CHECKING:
     from pyplay.base.user_key import Key
     from pyplay.planning.model.records import Proposal
 
+_WITH_DIFF = "with_diff"  # the key of the document's variant that has the text of private files
 
-def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:
-    """Save `proposal` as a plan file. `version` is the version of pyplay. Raises AuthorError."""
+
+def write_proposal(path: str, proposal: Proposal, with_diff: JsonObject, key: Key, version: str) -> None:
+    """Save `proposal`, and the document that `--diff` shows. `version` is the version of pyplay. Raises AuthorError."""
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
     plan = replace(proposal.plan, overview=NO_OVERVIEW)  # the document has it
     stripped = replace(proposal, plan=plan, document={}, snapshot=proposal.snapshot.without_passwords())
+    variant = {} if with_diff == proposal.document else {_WITH_DIFF: with_diff}
     files = {
-        "document": encode(proposal.document, share_maps=True).encode(),
+        "document": encode({**proposal.document, **variant}, share_maps=True).encode(),
         "plan": _without_own_secrets(encode(stripped)).encode(),
     }
     write_archive(path, key, {"pyplay_version": version, "created": created, "by": _author()}, files)
@@ -61,10 +64,12 @@ def read_proposal(path: str, key: Key | None) -> Proposal:
     return replace(_decoded(path, data), fingerprint=hashlib.sha256(data).hexdigest()[:32])
 
 
-def read_document(path: str, key: Key | None) -> JsonObject:
+def read_document(path: str, key: Key | None, *, shows_private: bool) -> JsonObject:
     """Return only the document of the proposal saved at `path`. Raises AuthorError."""
     (data,) = read_archive(path, key, ("document",))
-    return _decoded(path, data)
+    document = dict(_decoded(path, data))
+    with_diff = document.pop(_WITH_DIFF, document)
+    return with_diff if shows_private else document
 
 
 def _decoded(path: str, data: bytes) -> Any:

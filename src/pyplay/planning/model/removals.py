@@ -25,6 +25,9 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes, ResourceId
 
+IS_PUBLIC = "_is_public"
+"""The key of a removal's diff that says whether the file is world-readable."""
+
 
 class Disposition(StrEnum):
     """What becomes of a resource."""

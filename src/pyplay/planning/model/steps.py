@@ -108,6 +108,7 @@ class Step:
         decided_by: A task whose result would decide this step, if the plan were allowed to run that task.
         answer: A result that the apply reuses instead of running the step again.
         diffs: The changes to file contents, in the format of a result's `diff`.
+        readable_files: Whether each file that the step writes is world-readable, if the host has been asked.
         partial_text: The text of a file whose content is only partly known, with placeholders (see `values`).
         transfer: What `synchronize` sends and deletes.
         harmless: The step counts as no change, whether or not it runs. Examples are an undecided `stat`, and a command
@@ -179,6 +180,7 @@ class Step:
     decided_by: str = ""
     answer: ResultView | None = None
     diffs: tuple[Mapping[str, Any], ...] = ()
+    readable_files: Mapping[str, bool] = field(default_factory=dict[str, bool])
     partial_text: str = ""
     transfer: Transfer | None = None
     harmless: bool = False

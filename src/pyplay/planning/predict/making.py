@@ -152,11 +152,11 @@ def _compared_with_last_apply(project: Project, ledger: Ledger, stack: str, plan
     )
 
 
-def describe(project: Project, plan: Plan, *, brief: bool = False) -> dict[str, Any]:
+def describe(project: Project, plan: Plan, *, shows_private: bool, brief: bool = False) -> dict[str, Any]:
     """Return the document of `plan`, with the project's secrets masked. `brief` omits what only JSON and -v show."""
     diffs = partial(diff_text, safe=str, context=max(0, project.settings.diff_context))
     hide = partial(mask_value, mask=project.secrets.mask)
-    document = document_of(plan, hide, diffs, project.secret_files, brief=brief)
+    document = document_of(plan, hide, diffs, project.secret_files, shows_private=shows_private, brief=brief)
     return document | host_groups(plan.hosts, project.inventory, hide)
 
 

@@ -186,7 +186,7 @@ class PlannedItem:
             self._probe.temporary_paths.add_work(self._item.task, args)
             draft.step = replace(step, irreversible=self._is_irreversible(step, args))
         if draft.step is not None:
-            draft.step = with_shown_arguments(draft.step, self._item)
+            draft.step = with_shown_arguments(draft.step, self._item, self._probe.readable_files)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
             self.signature = await signature_of(self._recorder, draft.step, self._remote)
 

@@ -164,6 +164,7 @@ class Previewer:
             with inputs.watching_paths(None):  # the module's own code is not among the task's source files
                 finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
             reported.extend(finding.resources)
+            self._probe.readable_files |= finding.readable_files
             return finding.result
 
         async def render(function: Callable[..., Any], *arguments: Any) -> Any:

@@ -81,6 +81,7 @@ class ItemProbe:
         writes_to_device: Whether it would send a network device more than reads, whatever the task says of itself.
         unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
         source_paths: What the action has read on the controller, such as its `src`.
+        readable_files: Whether each file that the item writes is world-readable.
         unknown_content: Set if the content of the file to write is unknown.
         transfer: What `synchronize` would send and delete.
         expected_work: What the item is expected to do to its resources, once the earlier tasks have run.
@@ -102,6 +103,7 @@ class ItemProbe:
         self.writes_to_device = False
         self.unsure = False
         self.source_paths = set[str]()
+        self.readable_files: dict[str, bool] = {}
         self.unknown_content: Unknown | None = None
         self.transfer: Transfer | None = None
         self.expected_work = InTurn()
@@ -228,6 +230,7 @@ class ItemProbe:
             finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
 
         self.unsure |= finding.unsure
+        self.readable_files |= finding.readable_files
         changing = tuple(each for each in finding.resources if each.changes)
         if changing:
             self._own_forecast.add(Effect(task=self._item.task.label, resources=changing))

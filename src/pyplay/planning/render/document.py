@@ -10,7 +10,7 @@ is updated, for example, but not which path or how.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -28,6 +28,7 @@ from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdic
 from pyplay.planning.model.values import may_become
 from pyplay.planning.render.arguments import ShownArguments
 from pyplay.planning.render.overview import overview_document
+from pyplay.planning.render.private_files import counted, private_steps
 from pyplay.planning.render.removals_document import orphans_document, owed_document, removal_document
 from pyplay.planning.render.secret_diffs import file_names
 from pyplay.report.old_text import Writer
@@ -46,14 +47,22 @@ NO_WAY_BACK = "the module does not support undo"
 
 
 def document_of(
-    plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], files: SecretFiles, *, brief: bool = False
+    plan: Plan,
+    hide: Callable[[Any], Any],
+    diff_text: Callable[[Any], str],
+    files: SecretFiles,
+    *,
+    shows_private: bool,
+    brief: bool = False,
 ) -> dict[str, Any]:
     """Return the document of `plan`. Hosts with the same steps are listed together as one group.
 
     `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. `files` decides what
-    a diff may show. If `brief` is true, the steps that are certain to change nothing are counted but not listed.
+    a diff may show. Without `shows_private`, the lines of private files are only counted. If `brief` is true, the steps
+    that are certain to change nothing are counted but not listed.
     """
-    groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files), files, brief=brief)
+    private = set[int]() if shows_private else private_steps(plan)
+    groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files, private), files, private, brief=brief)
     return {
         "format_version": FORMAT_VERSION,
         "complete": plan.is_complete and not plan.overview.unread_sources,
@@ -63,7 +72,7 @@ def document_of(
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
         **_if_set(unreached=hide(list(plan.unreached)), owed=hide(owed_document(plan.debts))),
         **{name: hide(value) for name, value in overview_document(plan.overview).items() if value},
-        "orphans": orphans_document(plan.orphans, hide, diff_text),
+        "orphans": orphans_document(plan.orphans, hide, diff_text, shows_private=shows_private),
         "groups": groups,
     }
 
@@ -74,7 +83,13 @@ def _if_set(**keys: Any) -> dict[str, Any]:
 
 
 def _host_groups(
-    plan: Plan, hide: Callable[[Any], Any], diffs: Mapping[int, str], files: SecretFiles, *, brief: bool
+    plan: Plan,
+    hide: Callable[[Any], Any],
+    diffs: Mapping[int, str],
+    files: SecretFiles,
+    private: Collection[int],
+    *,
+    brief: bool,
 ) -> list[dict[str, Any]]:
     """Return a group for each set of hosts whose steps look the same."""
     # Steps with equal JSON get the same number. Hosts are then grouped by their numbers, which are quick to compare.
@@ -90,7 +105,14 @@ def _host_groups(
         totals = _totals(host) if brief else {}  # hosts may also differ in the steps that are only counted
         for step in listed:
             if id(step) not in json_by_step:
-                as_json = _step(step, hide, diffs.get(id(step), ""), files, has_ledger=plan.ledger is not None)
+                as_json = _step(
+                    step,
+                    hide,
+                    diffs.get(id(step), ""),
+                    files,
+                    has_ledger=plan.ledger is not None,
+                    is_private_file=id(step) in private,
+                )
                 if step.counts_as_work and (concurrency := plan.overview.restarts.get(stable_address(step.address))):
                     as_json["concurrency"] = concurrency._asdict()
                 json_by_step[id(step)] = as_json
@@ -108,9 +130,11 @@ def _is_idle(step: Step) -> bool:
     return step.settled and step.verdict in (Verdict.NONE, Verdict.READ) and step.replacement is None
 
 
-def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool) -> dict[str, Any]:
+def _step(
+    step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool, is_private_file: bool
+) -> dict[str, Any]:
     """Return the JSON object for `step`."""
-    arguments = ShownArguments(step, hide)
+    arguments = ShownArguments(step, hide, is_private_file=is_private_file)
     # The text of a file is left to its diff, which knows what to hide.
     with_text = not (_shows_all_text(step, diff) or step.hides_diff or files.includes(file_names(step)))
     describe = partial(
@@ -120,7 +144,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         hide=None if step.private else hide,
         has_ledger=has_ledger,
         lacks_undo=step.irreversible and traits_of(step.action).is_third_party,
-        hides_text=_has_hidden_digest(step, hide),
+        hides_text=is_private_file or _has_hidden_digest(step, hide),
     )
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
@@ -159,7 +183,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         **_if_set(may_write=step.may_write, irreversible=step.irreversible and has_ledger),
         **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
-        "diff": diff,
+        "diff": hide(counted(diff)) if is_private_file else diff,
     }
 
 
@@ -212,16 +236,19 @@ def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
 
 
 def _diff_texts(
-    plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], files: SecretFiles
+    plan: Plan,
+    hide: Callable[[Any], Any],
+    diff_text: Callable[[Any], str],
+    files: SecretFiles,
+    private: Collection[int],
 ) -> dict[int, str]:
-    """Return the diffs to show, by the identity of their step."""
+    """Return the diffs by the identity of their step. Those of `private` steps are to be counted, and not masked."""
     steps = {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs and not step.private}
     texts: dict[int, str] = {}
     for key, step in steps.items():
         writer = Writer(step.action, step.arguments)
-        diffs = [files.shown(without_unknown_deletions(diff), writer) for diff in _informative_diffs(step)]
-        if diffs:
-            texts[key] = diff_text(hide(diffs))
+        diffs = [without_unknown_deletions(diff) for diff in _informative_diffs(step)]
+        texts[key] = diff_text(diffs if key in private else hide([files.shown(diff, writer) for diff in diffs]))
     return texts
 
 

@@ -12,7 +12,8 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import Unreadable
-from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.model.removals import IS_PUBLIC, Disposition, Orphans, Removal
+from pyplay.planning.render.private_files import counted
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -29,11 +30,11 @@ _OTHER_KEY = (
 
 
 def orphans_document(
-    orphans: Orphans, hide: Callable[[Any], Any], diff_text: Callable[..., str] | None = None
+    orphans: Orphans, hide: Callable[[Any], Any], diff_text: Callable[..., str], *, shows_private: bool
 ) -> dict[str, Any]:
     """Return the document of `orphans`. Machines with the same removals form one group. `hide` masks secrets.
 
-    `diff_text` turns a result's `diff` into a unified diff. It is needed only if the removals have diffs.
+    `diff_text` turns a result's `diff` into a unified diff. Without `shows_private`, that of a private file is counted.
     """
     shown = [removal for removal in orphans.removals if _is_shown(removal)]
     items_by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
@@ -42,10 +43,12 @@ def orphans_document(
         item = removal_document(removal, hide)
         if orphans.defers_handlers and "handlers" in item:
             item["handlers_pending"] = item.pop("handlers")
-        if removal.diff and diff_text:
+        if removal.diff:
             # The lines around a part of a file may be another task's secret.
             context = {} if removal.key.kind == "path" else {"context": 0}
             item["diff"] = diff_text(hide(dict(removal.diff)), **context)
+            if not (shows_private or removal.diff.get(IS_PUBLIC)):
+                item["diff"] = counted(item["diff"])
         items_by_scope[removal.key.scope].append(item)
         removals_by_scope[removal.key.scope].append(removal)
     alike: defaultdict[str, list[str]] = defaultdict(list)  # the scopes whose removals look the same, by that JSON

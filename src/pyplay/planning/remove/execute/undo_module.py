@@ -18,10 +18,11 @@ from pyplay.base.source.shapes import JsonObject, is_list, is_map
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.planning.calls.protocol import surveys_of
-from pyplay.planning.model.removals import Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
+from pyplay.planning.model.removals import IS_PUBLIC, Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.common.rules import bare_name
 from pyplay.planning.remove.common.undo_data import applied_and_former
 from pyplay.planning.remove.execute.by_module import MAX_REASON_LENGTH, with_loss
+from pyplay.remote.module_utils.readability import is_public
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -102,7 +103,7 @@ def outcome_of(answer: object) -> RemovalAnswer:
         reason,
         _texts(answer.get("needed_by")),
         edited if len(edited) == 3 else (),  # the path, and its digests before and after
-        diff=diff if is_map(diff := answer.get("diff")) else None,
+        diff={**diff, IS_PUBLIC: is_public(answer.get("barrier"))} if is_map(diff := answer.get("diff")) else None,
         contents=contents,
         loss=str(answer.get("loss") or "")[:MAX_REASON_LENGTH],
         obstacle=Obstacle(answer["obstacle"]) if answer.get("obstacle") in list(Obstacle) else None,

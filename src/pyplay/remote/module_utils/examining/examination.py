@@ -6,7 +6,8 @@ the resources that it manages. During an apply, `approval.guard` compares that s
 """
 
 from pyplay.remote.module_utils.examining.machine import identify
-from pyplay.remote.module_utils.module import LACKS, MACHINE, RESOURCES, Module, call_catching
+from pyplay.remote.module_utils.module import CONTRADICTED, LACKS, MACHINE, RESOURCES, Module, call_catching
+from pyplay.remote.module_utils.readability import BARRIERS, barriers_of
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
 from pyplay.remote.module_utils.resources.target import is_change, make_entries
 
@@ -74,6 +75,18 @@ class SurveyedRun:
 
         return self._call_safely(UndoRecorder, self.survey, self.targets)
 
+    def files(self) -> list:
+        """Return the files whose text the call manages. For a crontab, that is the name of its user."""
+        files = []
+        for target in self.targets:
+            attributes = dict(target.before or {}, **(target.wanted or {}))
+            if target.kind == "path" and attributes.get("type", "file") == "file":
+                files.append(target.identity)
+            elif target.kind == self.survey.kind and hasattr(self.survey, "select"):
+                is_in_file = target.writes and not target.writes[0].endswith("/")
+                files.append(target.writes[0] if is_in_file else target.identity)
+        return files
+
     def entries(self, result):
         """Return the entries for the module's `result`."""
         check = self.module.check_mode
@@ -135,4 +148,6 @@ def examine(run, module):
         result = guard(real, lambda pins, diff=False: SurveyedRun(run, module, True, diff).result(pins))
     else:
         result = real.result()
+    if module.terms.get("measure") or CONTRADICTED in result:
+        result[BARRIERS] = barriers_of(real.files(), real.module.args, result)
     return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result

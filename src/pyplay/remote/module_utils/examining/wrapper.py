@@ -18,6 +18,7 @@ from pyplay.remote.module_utils.examining.approval import Approval, contradictio
 from pyplay.remote.module_utils.examining.declared import DeclaredResources
 from pyplay.remote.module_utils.examining.machine import identify
 from pyplay.remote.module_utils.module import CONTRADICTED, HALT, MACHINE, RESOURCES
+from pyplay.remote.module_utils.readability import BARRIERS, barriers_of
 from pyplay.remote.module_utils.undo.recorder import FileRecorder
 
 _PIECE = 1 << 16
@@ -82,7 +83,11 @@ def _final_output(call, run_module, terms):
         final = _judge_dry_run(_run_and_add_entries(dry_run, terms, check=True), Approval(terms["approved"]))
         if final is not None:
             return final
-    return _run_and_add_entries(run_module, terms, check)
+    output = _run_and_add_entries(run_module, terms, check)
+    if terms.get("measure") and output.result is not None:
+        files = [entry["id"] for entry in output.result[RESOURCES] if entry["kind"] == "path"]
+        output.result[BARRIERS] = barriers_of(files, args, output.result)
+    return output
 
 
 def _judge_dry_run(dry_output, approval):

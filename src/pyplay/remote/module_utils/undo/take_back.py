@@ -26,6 +26,7 @@ import itertools
 import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
+from pyplay.remote.module_utils.readability import barrier_of
 from pyplay.remote.module_utils.resources import part, sysctl
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
 from pyplay.remote.module_utils.undo import account_checks, checkouts, groups, packages, parts, paths, users
@@ -99,7 +100,11 @@ def _kernel_values_of(context: UndoContext, item: dict) -> set:
     """In check mode, return the kernel's values that come from the file of `item`, unless `sysctl` sets them back."""
     if not context.check or item["kind"] not in ("path", "part"):
         return set()
-    return sysctl.loaded_from(context, item["id"] if item["kind"] == "path" else part.split(item["id"])[0])
+    return sysctl.loaded_from(context, _file_of(item))
+
+
+def _file_of(item: dict) -> str:
+    return item["id"] if item["kind"] == "path" else part.split(item["id"])[0]
 
 
 def _remark_on_kernel_values(context: UndoContext, loaded: list) -> None:
@@ -127,6 +132,8 @@ def run(module):
             loaded.append((batch[0]["id"], unloaded))
         for item, outcome in zip(batch, outcomes):
             report = context.reports.pop(item["id"], {})
+            if context.diff:
+                report["barrier"] = barrier_of(_file_of(item), (item["former"] or {}).get("mode"))
             answers.append(dict(_to_answer(outcome), edited=context.edited, diff=context.diff, **report))
             size += len(str(answers[-1]))
         has_stopped = any(isinstance(outcome, Exception) for outcome in outcomes) and not batch[0].get("returns")
