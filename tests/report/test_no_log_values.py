@@ -70,6 +70,78 @@ def test_common_values_and_those_that_only_a_condition_reads_stay_visible(pyplay
     assert f"+true 0 8080 /srv/application www-data ******** {TOKEN}" in output(pyplay, "site.yml", "--diff")
 
 
+FACT_MODULE = """#!/usr/bin/python3
+# WANT_JSON
+import json
+print(json.dumps({"ansible_facts": {"join_code": "%s", "rack": "rack-0417"}}))
+"""
+LOAD = {"include_vars": "join.yml"}
+FROM_FILE = "{{ lookup('file', 'token') }}"
+
+
+@pytest.mark.parametrize(
+    ("task", "variables", "use"),
+    [
+        pytest.param(LOAD, {"join_code": TOKEN}, "join_code", id="include_vars"),
+        pytest.param(LOAD, {"join_code": FROM_FILE}, "join_code", id="a template in include_vars"),
+        pytest.param(LOAD, {"site": {"codes": [FROM_FILE]}}, "site.codes[0]", id="a nested template"),
+        pytest.param({"join_facts": None}, {}, "join_code", id="a fact"),
+        pytest.param({"join_facts": None}, {}, "ansible_facts.join_code", id="a member of ansible_facts"),
+        pytest.param({"join_facts": None}, {}, "hostvars.a.ansible_facts['join_code']", id="a fact of another host"),
+        pytest.param({"add_host": {"name": "a", "join_code": FROM_FILE}}, {}, "hostvars.a.join_code", id="add_host"),
+    ],
+)
+def test_the_value_is_masked_whichever_module_provides_it(pyplay, task, variables, use):
+    write(pyplay, task | {"no_log": True, "check_mode": False}, copy(f"rack-0417 join={{{{ {use} }}}}\n"))
+    pyplay.write({"join.yml": json.dumps(variables), "library/join_facts.py": FACT_MODULE % TOKEN})
+    shown = output(pyplay, "site.yml", "--check", "--diff")
+    assert (TOKEN in shown, shown.count("+rack-0417 join=********")) == (False, 2)
+    assert TOKEN not in output(pyplay, *APPLY, "--diff")
+    assert (pyplay.root / "a.conf").read_text() == f"rack-0417 join={TOKEN}\n"
+
+
+def test_a_path_that_is_loaded_under_no_log_stays_visible(pyplay):
+    write(pyplay, LOAD | {"no_log": True}, copy("{{ home }} {{ hook }}"))
+    pyplay.write({"join.yml": "{home: /srv/shop2/etc, hook: /hooks/T04/9fQ2x}"})
+    assert "+/srv/shop2/etc ********" in output(pyplay, "plan", "site.yml")
+
+
+@pytest.mark.parametrize("source", ["no_log", "vault"])
+@pytest.mark.parametrize("value", ["db1.example.com", "example.com", "databases", "Settings", "batches", "false"])
+def test_names_and_the_structure_of_json_are_not_masked(pyplay, source, value):
+    fact = {"set_fact": {"password": value}, "no_log": True, "when": source == "no_log"}
+    write(pyplay, fact, copy("{{ password }}") | {"name": "Write the Settings"}, vars_files=["vault.yml"], serial=1)
+    vault = encrypt(f"password: '{value}'".encode(), VaultSecret("default", b"pw"))
+    pyplay.write({"vault.yml": vault, "hosts": "[databases]\ndb1.example.com ansible_connection=local"})
+    plan = json.loads(pyplay("plan", "site.yml", "--json").out)
+    [group] = plan["groups"]
+    assert (group["hosts"], group["steps"][-1]["task"]) == (["db1.example.com"], "Write the Settings")
+    assert plan["rollouts"][0]["batches"] == [["db1.example.com"]]
+    is_name = value in ("db1.example.com", "databases")
+    assert is_name or value == "false" or "+********" in group["steps"][-1]["diff"]
+    run = json.loads(pyplay("site.yml", "--check", ANSIBLE_STDOUT_CALLBACK="json").out)
+    assert list(run["stats"]) == ["db1.example.com"]
+    assert "ok: [db1.example.com]" in output(pyplay, *APPLY) + output(pyplay, "site.yml")
+    assert "Write the Settings" in output(pyplay, "runs", "changes", "--host", "db1.example.com")
+
+
+@pytest.mark.parametrize(
+    ("task", "is_restored"),
+    [
+        ({"file": {"path": "{{ playbook_dir }}/key", "state": "absent"}}, False),
+        ({"lineinfile": {"path": "{{ playbook_dir }}/key", "regexp": "^k", "state": "absent"}}, False),
+        ({"copy": {"dest": "{{ playbook_dir }}/key", "content": "next"}}, True),
+    ],
+)
+def test_an_undo_restores_what_a_no_log_task_replaces_but_not_what_it_deletes(pyplay, task, is_restored):
+    write(pyplay, task | {"no_log": True}, hosts="a")
+    key = pyplay.root / "key"
+    key.write_text(f"{TOKEN}\n")
+    assert ("cannot be undone" in output(pyplay, *APPLY)) != is_restored
+    assert pyplay("undo", "last", "--auto-approve").code == (0 if is_restored else 2)
+    assert (key.exists() and TOKEN in key.read_text()) == is_restored
+
+
 def test_a_variable_that_is_registered_again_is_no_secret(pyplay):
     again = {"command": "echo version-1.2.3", "register": "token"}
     write(pyplay, PRODUCE, again, copy("{{ token.stdout }}"))

@@ -48,6 +48,7 @@ from pyplay.playset.sync.jobs import ProcessJobs
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.templates import Templates
 from pyplay.playset.text import Line, event_line
+from pyplay.report.masking import mask_texts
 from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
@@ -270,7 +271,7 @@ class Project:
 
     def print_json(self, document: JsonValue) -> None:
         """Print a document as one line of JSON."""
-        self.console.verbatim_output.line(self.context.secrets.mask(json.dumps(document)))
+        self.console.verbatim_output.out(json.dumps(mask_texts(document, self.context.secrets.mask)) + "\n")
         sys.stdout.flush()
 
     def print_warning(self, text: str) -> None:

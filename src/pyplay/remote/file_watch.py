@@ -8,8 +8,8 @@ The controller's request (`tasks.file_watch`) has these keys:
 
 - `directories`: the directories to watch.
 - `diff`: whether to report the old and new `texts` of a file that `is_public_text`.
-- `diff_size`: the size up to which a text file that every user can read `is_public_text`. A file that contains the
-  whole content of a private file is not, since a command may have copied a key or a password into it.
+- `diff_size`: the size up to which a text file that every user can read `is_public_text`. A new file is not, nor
+  is one that contains the whole content of a private file: a command may have generated or copied a secret into it.
 - `begins` or `ends`: a script runs outside the Runner, so one call begins its watch and another ends it. The value
   identifies the pair.
 
@@ -295,8 +295,9 @@ class Watch:
         elif old is not None and stat.S_ISDIR(old.status.st_mode):
             kept["directory"] = "empty"
         texts = [_public_text(entry, self._request["diff_size"], private) for entry in (old, new)]
-        resource.update(kept=kept, is_public_text=None not in texts)
-        if self._request["diff"] and None not in texts and self._fits(sum(len(text or "") for text in texts)):
+        is_public_text = old is not None and None not in texts
+        resource.update(kept=kept, is_public_text=is_public_text)
+        if self._request["diff"] and is_public_text and self._fits(sum(len(text or "") for text in texts)):
             resource["texts"] = texts
         return resource
 

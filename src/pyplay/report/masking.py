@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.templating.secrecy.short import pair_of
 from pyplay.language.templating.secrets import HAS_SECRET_CONTENT, join_fragments
 from pyplay.remote.module_utils.no_log import MASK
@@ -113,6 +114,15 @@ def mask_value(value: Any, mask: Mask) -> Any:
         text = str(cast("object", value))
         return cast("object", value) if mask(text) == text else mask(text)
     return value
+
+
+def mask_texts(document: Any, mask: Mask) -> Any:
+    """Return one of pyplay's own JSON documents with its strings masked. Its keys and numbers stay."""
+    if is_map(document):
+        return {key: mask_texts(member, mask) for key, member in document.items()}
+    if is_list(document):
+        return [mask_texts(member, mask) for member in document]
+    return mask(document) if isinstance(document, str) else document
 
 
 def _mask_members(value: Any, mask: Mask) -> Any:

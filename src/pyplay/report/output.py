@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
@@ -16,6 +17,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
+
+_JSON_STRING = re.compile(r'"([^"\\]*(?:\\.[^"\\]*)*)"(:)?')  # with the colon that follows a key
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,6 +85,12 @@ class Output:
         """Write `text` and a newline to standard output."""
         text = self.mask(text)
         self.out(self.painted(text, colour) + "\n")
+
+    def masked_json(self, text: str) -> str:
+        """Return JSON `text` with its string values masked. A secret never replaces a key, a number or a keyword."""
+        if self.mask(text) == text:
+            return text
+        return _JSON_STRING.sub(lambda found: found[0] if found[2] else f'"{self.mask(found[1])}"', text)
 
     def error(self, text: str, colour: str = "") -> None:
         """Write `text` and a newline to standard error."""

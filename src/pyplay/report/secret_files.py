@@ -6,6 +6,7 @@ content, or, for the likes of a crontab, the module that writes it.
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.shapes import is_map
@@ -27,6 +28,9 @@ HAD_SECRET = "_had_secret"  # noqa: S105  # a key
 """The key with which a plan marks the diff of such a file, for its apply."""
 
 HOW_TO_REVEAL = "Old text of files with secrets is hidden. To see it on your own terminal, set PYPLAY_DIFF_REVEAL=1."
+
+_KEY_HEADER = re.compile(r"BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?")
+_BASE64 = re.compile(r"[A-Za-z0-9+/]{32}")
 
 
 class SecretFiles:
@@ -106,6 +110,14 @@ class SecretFiles:
         """Note that pyplay has rendered `text` without a secret, so its lines may be shown beside hidden ones."""
         self._public[_digest(text)] = layout_of(text, ())
 
+    def recognize_keys(self, value: object) -> None:
+        """Make each PEM private key in `value` a secret."""
+        for text in texts_in(value):
+            pieces = text.split("-----")
+            for header, body, footer in zip(pieces, pieces[1:], pieces[2:], strict=False):
+                if _KEY_HEADER.fullmatch(header) and footer.startswith("END") and _BASE64.search(body):
+                    self._secrets.add(body, derived=True)  # a host may have chosen it
+
     def recognize(self, value: object) -> None:
         """Have the mask hide the secrets of earlier runs that stand in `value`, which comes from a host."""
         if self._old_secrets is not None and not self._reveals:
@@ -153,6 +165,7 @@ class SecretFiles:
 
     def shown(self, diff: Diff, writer: Writer, names: Collection[str] = (), related: Collection[str] = ()) -> Diff:
         """Return what may be shown of one unmasked `diff`. Like any value, the result is still to be masked."""
+        self.recognize_keys(dict(diff))
         if self._reveals:
             return diff
         shown = dict(diff)

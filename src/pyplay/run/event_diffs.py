@@ -30,6 +30,7 @@ class EventDiffs:
     def __init__(self, project: Project, remark: Callable[[str], None]) -> None:
         self._project, self._remark = project, remark
         self.files = project.secret_files
+        self._created = set[tuple[str, str]]()  # the host and path of each file that a command has created
         self._has_explained = project.options.planning  # a plan says it in its own text
 
     def shown(self, event: HostEnd | ItemEnd) -> HostEnd | ItemEnd:
@@ -56,8 +57,10 @@ class EventDiffs:
     def _shown_file(self, file: FileChange) -> FileChange:
         if file.is_secret:
             self.files.add([file.path])
-        if not file.diff:
-            return file
+        if file.change == "created":
+            self._created.add((file.host, file.path))
+        if not file.diff or (file.host, file.path) in self._created:  # the next command's diff would show the text
+            return replace(file, diff=None)
         self._ask_ledger({file.host, CONTROLLER})
         return replace(file, diff=self.files.shown(file.diff, Writer(), [file.path]))
 

@@ -246,6 +246,7 @@ class Project:
         return inventory.vars_files if plugins is None else plugins.sources_for_inventory(inventory, all_stages=True)
 
     def _with_plugin_variables(self, inventory: Inventory) -> Inventory:
+        self.secrets.public_names.add((*inventory.hosts, *inventory.groups))
         if self.vars_plugins is not None:
             self.vars_plugins.add_to(inventory)
         return inventory
@@ -289,7 +290,9 @@ class Project:
     @cached_property
     def loader(self) -> PlaybookLoader:
         """The playbook loader."""
-        return self.new_loader()
+        loader = self.new_loader()
+        self.secrets.public_names.add_tasks(loader.tasks)
+        return loader
 
     def new_loader(self) -> PlaybookLoader:
         """Return a loader that has read nothing yet."""

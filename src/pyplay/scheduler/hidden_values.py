@@ -17,7 +17,9 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Computed, Trusted
 from pyplay.base.source.vault import Secret, as_secret
 from pyplay.language.playbook.model import Repeat
+from pyplay.language.templating.secrecy.hidden import FACTS
 from pyplay.language.templating.secrets import Derived, SecretTexts
+from pyplay.language.variables.store import strip_fact_prefixes
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -46,10 +48,23 @@ def marked_as_secret(value: Any) -> Any:
     return as_secret(value)
 
 
+def _names_set_by(result: TaskResult) -> set[str]:
+    names = {*filter(None, [result.register]), *(result.register_vars or ())}
+    for by_host in result.store.values():
+        names.update(name for values in by_host.values() for name in values)
+    for host in result.add_hosts:
+        names.update(host.get("host_vars") or ())
+    facts = {name for values in result.store.get("facts", {}).values() for name in strip_fact_prefixes(values)}
+    facts.discard(_INTERPRETER)  # whichever task comes first brings it along
+    if facts:
+        names.update((FACTS, *(f"{FACTS}.{name}" for name in facts)))
+    return names - {_INTERPRETER}
+
+
 class HiddenValues:
     """The variables of one run that come from a result under `no_log`.
 
-    `secrets` is told those that were registered or set. Facts are left out: `no_log` often only shortens their output.
+    `secrets` is told their names. A fact has two: `ansible_hostname` is also `ansible_facts.hostname`.
     """
 
     def __init__(self, secrets: SecretTexts | None = None) -> None:
@@ -59,26 +74,27 @@ class HiddenValues:
 
     def note(self, result: TaskResult) -> None:
         """Note the variables that `result` sets. One that is set again without `no_log` is no longer hidden."""
+        self._note_new_names(result)
         if not (result.private or self._hosts):
             return
-        names = {*filter(None, [result.register]), *(result.register_vars or ())}
-        for values in result.store.get("set_facts", {}).values():
-            names.update(values)
-        assigned_names = names - {_INTERPRETER}
-        for by_host in result.store.values():
-            names.update(name for values in by_host.values() for name in values)
-        names.discard(_INTERPRETER)  # whichever task comes first brings it along
-        if any(facts.keys() - {_INTERPRETER} for facts in result.store.get("facts", {}).values()):
-            names.add("ansible_facts")
+        names = _names_set_by(result)
         for name in names:
             if result.private:
                 self._hosts[name].add(result.host)
-            elif name in self._hosts and name != "ansible_facts":  # further facts do not replace the hidden ones
+            elif name in self._hosts and name != FACTS:  # further facts do not replace the hidden ones
                 self._hosts[name].discard(result.host)
         if result.private:
-            self._secrets.hidden_names |= assigned_names
+            self._secrets.hidden_names |= names
         else:
-            self._secrets.hidden_names -= {name for name in assigned_names if not self._hosts.get(name)}
+            self._secrets.hidden_names -= {name for name in names if not self._hosts.get(name)}
+
+    def _note_new_names(self, result: TaskResult) -> None:
+        """Keep the hosts and groups that `result` adds readable, unless a name has a secret such as a vault's."""
+        names = [str(group["add_group"]) for group in result.add_groups]
+        for host in result.add_hosts:
+            names += (str(host["host_name"]), *map(str, host.get("groups") or ()))
+        if names:
+            self._secrets.public_names.add(name for name in names if self._secrets.mask_unless_hidden(name) == name)
 
     def is_empty_for(self, task: Task) -> bool:
         """Whether there is no hidden variable that `task` could read."""

@@ -183,7 +183,7 @@ def test_a_loop_lists_each_file_once_with_its_whole_change(pyplay, etc):
 @pytest.mark.parametrize(
     ("line", "keywords"),
     [
-        pytest.param("cat ../$F >>app.conf", {"no_log": True}, id="no_log"),
+        pytest.param("cat ../$F >new.conf", {}, id="a new file"),
         pytest.param(": {{ token }}; cat ../$F >>app.conf", {}, id="a secret in the command"),
         pytest.param(": {{ token | b64encode }}; cat ../$F >>app.conf", {}, id="an encoded secret"),
         pytest.param("cat ../$F >>app.conf", {"environment": {"TOKEN": "{{ token }}"}}, id="in the environment"),
@@ -207,6 +207,24 @@ def test_a_file_that_may_be_secret_is_only_named(pyplay, etc, line, keywords):
     out += run(pyplay, "runs", "show", "--diff") + run(pyplay, *UNDO, "--restore-files", "Write", "--diff")
     assert CANARY not in out
     assert snapshot(etc) == before
+
+
+def test_the_next_command_does_not_show_a_file_that_a_command_has_created(pyplay, etc):
+    write_play(pyplay, etc, shell("Generate", "echo key=$((77 * 991)) >env"), shell("Extend", "echo port=1 >>env"))
+    out = run(pyplay, *APPLY, "--diff")
+    assert listed(out, etc) == ["created env", "changed env"]
+    assert "76307" not in out + run(pyplay, "runs", "show", "--diff")
+
+
+@pytest.mark.parametrize("line", ["rm key", "echo new >key"])
+def test_nothing_that_a_command_with_no_log_destroys_is_shown_or_saved(pyplay, etc, line):
+    (etc / "key").write_text(CANARY)
+    write_play(pyplay, etc, shell("Shred", line, no_log=True))
+    out = run(pyplay, *APPLY, "--diff")
+    assert len(listed(out, etc)) == 1
+    refusal = run(pyplay, *UNDO, "--restore-files", "Shred", "--diff", code=2)
+    assert "its previous content was not saved" in refusal
+    assert CANARY not in out + refusal + str(snapshot(etc))
 
 
 def test_a_later_diff_hides_what_a_secret_task_has_written_and_the_ledger_encrypts_it(pyplay, etc):

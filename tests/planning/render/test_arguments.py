@@ -35,7 +35,7 @@ def shown(action, arguments, verdict=Verdict.ACTION, resources=(), **fields):
     calls = (Call(module=action, args={}, resources=resources),)
     step = Step(address="a", name="Task", action=action, arguments=arguments, verdict=verdict, calls=calls, **fields)
     plan = Plan(hosts={"h": HostPlan(steps=(step,))})
-    document = document_of(plan, lambda value: value, diff_text, SecretFiles(SecretTexts()))
+    document = document_of(plan, lambda value: value, diff_text, SecretFiles(SecretTexts()), shows_private=True)
     assert "hush" not in json.dumps(document)
     parts = []
     PlanText(Output(parts.append, parts.append, verbosity=1)).write(document)

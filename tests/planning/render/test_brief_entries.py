@@ -19,7 +19,7 @@ OLD = "".join(f"{number}\n" for number in range(1, 21))
 
 def document(*steps):
     plan = Plan(hosts={"h": HostPlan(steps=steps)})
-    return document_of(plan, lambda value: value, diff_text, SecretFiles(SecretTexts()))
+    return document_of(plan, lambda value: value, diff_text, SecretFiles(SecretTexts()), shows_private=True)
 
 
 def lines(*steps, verbosity=0):

@@ -1,4 +1,4 @@
-"""Tell `base.source.read_log` which keys of `ansible_facts` and `groups` templates read."""
+"""Note which keys of `ansible_facts` and `groups` templates read, for `base.source.read_log` and for masking."""
 
 from __future__ import annotations
 
@@ -6,9 +6,13 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.read_log import FACT, GROUP, MEMBERSHIP, PRESENT, STATE, VARIABLE, note
 from pyplay.language.templating.lazy import RAW_MAP, LazyMap
+from pyplay.language.templating.secrecy.hidden import FACTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping
+
+    from pyplay.language.templating.lazy import Render
+    from pyplay.language.templating.secrets import SecretTexts
 
 
 class _NotedMap(LazyMap):
@@ -60,6 +64,29 @@ class _NotedFacts(_NotedMap):
 
     def _note_whole(self) -> None:
         note(STATE, "`ansible_facts` holds the host's state")
+
+
+class HiddenFacts(_NotedFacts):
+    """`ansible_facts` after a task with `no_log` has set some. Only those that a template uses become secrets."""
+
+    __slots__ = ("_secrets",)
+
+    def __init__(self, render: Render, raw: Mapping[Any, Any], secrets: SecretTexts) -> None:
+        super().__init__(render, raw)
+        self._secrets = secrets
+
+    def _note_key(self, key: str, *, is_present: bool) -> None:
+        super()._note_key(key, is_present=is_present)
+        self._hide(key)
+
+    def _note_whole(self) -> None:
+        super()._note_whole()
+        for key in RAW_MAP.keys(self):
+            self._hide(key)
+
+    def _hide(self, key: str) -> None:
+        if f"{FACTS}.{key}" in self._secrets.hidden_names:
+            self._secrets.add_hidden(key, RAW_MAP.get(self, key))
 
 
 class _NotedGroups(_NotedMap):

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.secrecy import exact, forms, hidden, index, short
+from pyplay.language.templating.secrecy.public_names import PublicNames
 from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
@@ -76,12 +77,14 @@ class SecretTexts:
     """The texts that must not be shown: decrypted vault values and values derived from them, in order of use.
 
     `expects_short` is set if the run has a vault password. Only then do templates look for secrets that are too short
-    to search for; see `secrecy.short`. `hidden_names` are the variables that tasks with `no_log` have set.
+    to search for; see `secrecy.short`. `hidden_names` are the variables that tasks with `no_log` have set. Nothing
+    is masked within the `public_names`.
     """
 
     def __init__(self) -> None:
         self.expects_short = False
         self.hidden_names = frozenset[str]()
+        self.public_names = PublicNames()
         self._hidden_values: dict[int, object] = {}  # by id, the values of those variables that were added
         self._texts: dict[str, int] = {}  # secret -> its rank
         # all secrets in order; one is appended again if it turns out to have a lower rank
@@ -138,7 +141,7 @@ class SecretTexts:
             self._remember(secret)
 
     def add_hidden(self, name: str, value: object) -> None:
-        """Add the texts in the unrendered `value` of the variable `name`, which is one of the `hidden_names`."""
+        """Add the texts in the `value` of the variable `name`, which is one of the `hidden_names`."""
         if id(value) not in self._hidden_values and not hidden.IS_UNSHOWN.get():
             self._hidden_values[id(value)] = value
             for text in hidden.hidden_texts(name, value):
@@ -165,6 +168,7 @@ class SecretTexts:
         if rank not in self._subsets:
             subset = SecretTexts()
             subset._short_values = self._short_values
+            subset.public_names = self.public_names
             for secret in self:
                 if _rank_of(secret) <= rank:
                     subset.add(secret)
@@ -354,6 +358,9 @@ class SecretTexts:
         """Return the start and the end of each form of a secret in `text`, in order. They may overlap."""
         if not self._texts:
             return []
+        return [span for span in self._all_spans(text) if not self.public_names.covers(text, *span)]
+
+    def _all_spans(self, text: str) -> list[tuple[int, int]]:
         if whole := self._whole_span(text):
             return whole
         spans = [*self._exact.spans(text)]

@@ -26,11 +26,12 @@ from pyplay.language.templating.identity import IDENTITIES
 from pyplay.language.templating.lazy import LazyCopy, LazyList, LazyMap
 from pyplay.language.templating.lookups.search import find_file, search_directories
 from pyplay.language.templating.memo import INPUTS, RawValues, note_hostvars, note_impure
-from pyplay.language.templating.noted_reads import NOTED_MAPS
+from pyplay.language.templating.noted_reads import NOTED_MAPS, HiddenFacts
 from pyplay.language.templating.old_forms import OldSigns, note_omitted, without_omitted
 from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import MAY_HOLD_INTEGERS, check_integers
 from pyplay.language.templating.scope import MISSING, OverlayScope, SelfReference, unwrapped
+from pyplay.language.templating.secrecy.hidden import FACTS
 from pyplay.language.templating.secrecy.short import is_from_vault, is_short
 from pyplay.language.templating.secrets import Derived
 from pyplay.language.templating.syntax import has_template
@@ -338,10 +339,30 @@ class Templar:
             self.environment.secrets.add(value)
         if name in self.environment.secrets.hidden_names:
             note_impure()  # whether the read counts depends on who reads
-            self.environment.secrets.add_hidden(name, raw)
+            value = self._hidden(name, raw, value)
         if self.environment.secrets.expects_short:
             self._track_short_variable(name, raw, value)
         return value
+
+    def _hidden(self, name: str, raw: Any, value: Any) -> Any:
+        """Return the `value` of a variable that a task with `no_log` has set, and make its texts secrets."""
+        secrets = self.environment.secrets
+        if name == FACTS and isinstance(raw, dict):
+            return HiddenFacts(self.render, cast("dict[Any, Any]", raw), secrets)
+        secrets.add_hidden(name, value if isinstance(raw, str) else raw)
+        return self._hiding_templates(raw, value)
+
+    def _hiding_templates(self, raw: Any, value: Any) -> Any:
+        """Return `value`. If it is a container, the result of each template in it becomes a secret when it is read."""
+
+        def render_member(member: Any) -> Any:
+            result = self.render(member)
+            if type(member) is Trusted and has_template(member):
+                self.environment.secrets.add_hidden("", result)
+            return self._hiding_templates(member, result)
+
+        is_container = type(value) in (LazyMap, LazyList) and isinstance(raw, dict | list)
+        return type(value)(render_member, raw) if is_container else value
 
     def _render_variable(self, name: str, raw: Any) -> Any:
         kind = raw.__class__

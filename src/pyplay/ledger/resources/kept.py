@@ -125,6 +125,14 @@ def without_secrets(kept: JsonObject, secret: Collection[str]) -> dict[str, Any]
     return {**rest, "lost": lost} if lost else rest
 
 
+def without_text(kept: JsonObject) -> dict[str, Any]:
+    """Return the undo data without the previous content or lines of the file, which then cannot be restored."""
+    rest = {name: value for name, value in kept.items() if name != "edits"}
+    if "edits" in kept:
+        rest["loss"] = "lines that are removed under no_log are not backed up"
+    return {**rest, "content": False} if "content" in kept else rest
+
+
 def has_lost_original(kept: JsonObject) -> bool:
     """Whether the file's previous content or lines are unavailable, because they could not be decrypted."""
     return not {"content", "edits"}.isdisjoint(kept.get("lost", ()))

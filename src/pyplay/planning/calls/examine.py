@@ -198,11 +198,15 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
     )
 
 
-async def is_world_readable(remote: Remote, path: str) -> bool:
-    """Whether every user of the host can read the file `path`. Raises as `Remote.module` does."""
+async def is_world_readable(remote: Remote, path: str, *, may_create: bool = False) -> bool:
+    """Whether every user of the host can read the file `path`. Raises as `Remote.module` does.
+
+    With `may_create`, a missing file is judged by the mode that it would get.
+    """
     file = ResourceId("path", path)
     finding = await examine(remote, *observing_call([file], {file: {"content": False}}), Terms(is_probe=True))
-    return finding.readable_files.get(path, False)
+    exists = any(resource.before for resource in finding.resources)
+    return (exists or may_create) and finding.readable_files.get(path, False)
 
 
 async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None:

@@ -23,8 +23,9 @@ from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.model import IDENTITY, LAYOUT, PLAIN_TEXT, SECRET_TEXT, SELECTOR
+from pyplay.ledger.resources.kept import without_text
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Resource
+from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.remote.module_utils.secret_names import may_hold_login
 from pyplay.report.old_text import layout_of
 from pyplay.tasks.contract.values import variable
@@ -155,6 +156,8 @@ class Secrecy:
         names = set(kind_of(resource.id.kind).secret)  # the attributes that are always secret for this kind
         if self._private:
             names |= {*before, *after} - {"type"}
+            if resource.change is Change.REMOVE:  # the task may be there to destroy a secret
+                resource = replace(resource, kept=without_text(resource.kept))
         elif reveals_secret([*before.values(), *after.values()]):
             names |= {name for name in (*before, *after) if reveals_secret([before.get(name), after.get(name)])}
         if encrypted:

@@ -248,6 +248,11 @@ class Step:
         return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
 
     @property
+    def is_idle(self) -> bool:
+        """Whether the step is certain to change nothing, apart from a replacement."""
+        return self.settled and self.verdict in (Verdict.NONE, Verdict.READ)
+
+    @property
     def is_expected_idle(self) -> bool:
         """Whether the step changes nothing if the host stays as it is now, although that is not certain."""
         return self.expected in (Expectation.SKIPPED, Expectation.UNCHANGED)

@@ -21,6 +21,9 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.language.playbook.model import Task
 
+TEXT_OPTIONS = frozenset({"content", "line", "value", "values", "block", "replace", "job"})
+"""The options of a module that hold text for its file."""
+
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""
 PLAY_HOSTS = frozenset({"ansible_play_batch", "ansible_play_hosts", "play_hosts"})

@@ -15,6 +15,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.claims import Report
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, Observation
+from pyplay.ledger.resources.kept import without_text
 from pyplay.planning.calls.secrecy import holds_secret
 from pyplay.planning.observe.answers import Answer, ChangedFile, answer_of
 from pyplay.planning.observe.overlaps import Overlaps, may_meet_other_hosts
@@ -189,6 +190,8 @@ class TaskWatch:
             secret += [IDENTITY] if holds_secret(path, secrets) else []
             # No undo restores the files of a task that has changed a database, so their content is not saved.
             kept = resource.kept if is_whole_effect or not self._database else dict[str, object]()
+            if item.outcome.private:
+                kept = without_text(kept)
             marked = replace(resource, secret=tuple(sorted(secret)), kept=kept)
             yield Report(key=Key(machine, "path", path), claim=claim, resource=marked, observation=observation)
 

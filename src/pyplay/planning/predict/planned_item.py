@@ -46,7 +46,7 @@ from pyplay.planning.predict.probed_step import conclude_probe
 from pyplay.planning.predict.probes import Judgement, judge
 from pyplay.planning.predict.shown_arguments import with_shown_arguments
 from pyplay.planning.predict.signatures import signature_of
-from pyplay.planning.predict.undecided_probes import with_probes
+from pyplay.planning.predict.undecided_probes import with_probes, with_readable_files
 from pyplay.planning.predict.undecided_step import leave_undecided, undecided_step
 from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
 from pyplay.planning.snapshot.replay_keys import ReplayKey
@@ -185,8 +185,8 @@ class PlannedItem:
             draft.effects.add_unlisted_files(step, args)
             self._probe.temporary_paths.add_work(self._item.task, args)
             draft.step = replace(step, irreversible=self._is_irreversible(step, args))
-        if draft.step is not None:
-            draft.step = with_shown_arguments(draft.step, self._item, self._probe.readable_files)
+        if draft.step is not None and not draft.step.is_idle:
+            draft.step = await with_readable_files(with_shown_arguments(draft.step, self._item), self._probe)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
             self.signature = await signature_of(self._recorder, draft.step, self._remote)
 

@@ -29,13 +29,11 @@ if TYPE_CHECKING:
     from pyplay.tasks.item_run import ItemRun
 
 
-def with_shown_arguments(step: Step, item: ItemRun, readable_files: Mapping[str, bool]) -> Step:
-    """Return the finished `step` of `item` with `readable_files`, its shown arguments and its `no_log_options`."""
-    is_idle = step.settled and step.verdict in (Verdict.NONE, Verdict.READ)
-    if step.private or is_idle:
+def with_shown_arguments(step: Step, item: ItemRun) -> Step:
+    """Return the finished `step` of `item` with its `shown_arguments`, `shown_keywords` and `no_log_options`."""
+    if step.private:
         return step
     task = item.task
-    step = replace(step, readable_files=readable_files)
     if step.is_uncertain and step.arguments is None:
         step = replace(step, shown_arguments={str(name): _shown(item, raw) for name, raw in task.args.items()})
     if step.verdict in (Verdict.ACTION, Verdict.UNDECIDED) and (keywords := _shown_keywords(item)):

@@ -9,20 +9,25 @@ effects.
 
 from __future__ import annotations
 
+import stat
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.blocking import BlockingLookup
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping
-from pyplay.planning.calls.examine import Terms, examine
+from pyplay.planning.calls.examine import Terms, examine, is_world_readable
 from pyplay.planning.model.forecast import ABSENT, SILENT, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Call
-from pyplay.planning.model.traits import paths_to_follow
+from pyplay.planning.model.traits import TEXT_OPTIONS, paths_to_follow
 from pyplay.planning.model.values import to_stored
+from pyplay.remote.module_utils.modes import ModeError, parse_mode
+from pyplay.report.secret_files import path_in
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content
@@ -84,6 +89,21 @@ async def _probed(step: Step, probe: ItemProbe) -> Step:
     # The apply needs the route to look at the same files again.
     claimant.take_route(*await call.remote.route())
     return replace(step, probes=probes, route=claimant.route)
+
+
+async def with_readable_files(step: Step, probe: ItemProbe) -> Step:
+    """Return `step` with its `readable_files`. If no probe has told them, and its arguments have text, ask the host."""
+    args = step.arguments or step.shown_arguments or {}
+    path = path_in(args)
+    has_text = path.startswith("/") and not is_template(path) and not TEXT_OPTIONS.isdisjoint(args)
+    files = probe.readable_files
+    if has_text and not (files or step.private) and can_ask_host(step, probe):
+        with tolerating_errors(probe), suppress(ModeError):
+            remote = extra_call(probe, probe.recorder.item.templar(), {}, diff=False).remote
+            may_create = traits_of(step.action).whole_file or read_boolean(args.get("create")) is True
+            stays_public = args.get("mode") is None or parse_mode(args["mode"], 0o644, directory=False) & stat.S_IROTH
+            files = {path: bool(stays_public) and await is_world_readable(remote, path, may_create=may_create)}
+    return replace(step, readable_files=files)
 
 
 def extra_call(

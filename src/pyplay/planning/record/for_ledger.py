@@ -65,7 +65,7 @@ def naming_fields(item: ItemRun, key: str, route: JsonObject) -> dict[str, Any]:
         "secret": holds_secret([task.address, task.label, key, route], secrets),
         **_title_and_notifications(item),
     }
-    if fields["secret"] and not fields.get("title") and not holds_secret([task.label], secrets):
+    if fields["secret"] and not fields.get("title") and not isinstance(task.name, Secret):
         fields["title"] = str.__str__(task.label)  # the address will be hidden, but this name is safe to show
     return fields
 

@@ -20,8 +20,8 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.model import DIGESTS
 from pyplay.planning.model.steps import Step, Verdict
+from pyplay.planning.model.traits import TEXT_OPTIONS
 from pyplay.planning.model.values import Pending, is_known
-from pyplay.planning.render.private_files import HIDDEN_TEXT, TEXT_OPTIONS
 from pyplay.remote.module_utils.no_log import MASK, mask_logins
 from pyplay.remote.module_utils.secret_names import may_be_secret, names_secret
 from pyplay.report.places import without_password_in
@@ -50,7 +50,7 @@ _LONG_WORD = re.compile(r"[A-Za-z0-9]{20,}")
 class ShownArguments:
     """The arguments of `step`, which has no `no_log`. `hide` masks the secrets in a value."""
 
-    def __init__(self, step: Step, hide: Callable[[Any], Any], *, is_private_file: bool) -> None:
+    def __init__(self, step: Step, hide: Callable[[Any], Any], *, is_private_file: bool = False) -> None:
         self._step = step
         self._text_options = TEXT_OPTIONS if is_private_file else ()  # those that are not shown
         self._hide = hide
@@ -187,7 +187,7 @@ class ShownArguments:
     def _shown(self, name: str) -> Any:
         """Return the value of an argument without its secrets."""
         if self._table.names.get(name, name) in self._text_options:
-            return HIDDEN_TEXT
+            return "(not shown without --diff)"
         option = self._option(name)
         value = self._hide(self._value(name))
         if self._traits.is_third_party:

@@ -31,6 +31,7 @@ from pyplay.planning.render.overview import overview_document
 from pyplay.planning.render.private_files import counted, private_steps
 from pyplay.planning.render.removals_document import orphans_document, owed_document, removal_document
 from pyplay.planning.render.secret_diffs import file_names
+from pyplay.report.masking import mask_texts
 from pyplay.report.old_text import Writer
 from pyplay.report.unified import line_changes
 
@@ -52,7 +53,7 @@ def document_of(
     diff_text: Callable[[Any], str],
     files: SecretFiles,
     *,
-    shows_private: bool,
+    shows_private: bool = False,
     brief: bool = False,
 ) -> dict[str, Any]:
     """Return the document of `plan`. Hosts with the same steps are listed together as one group.
@@ -70,8 +71,8 @@ def document_of(
         "has_work": plan.has_work,
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
-        **_if_set(unreached=hide(list(plan.unreached)), owed=hide(owed_document(plan.debts))),
-        **{name: hide(value) for name, value in overview_document(plan.overview).items() if value},
+        **_if_set(unreached=hide(list(plan.unreached)), owed=mask_texts(owed_document(plan.debts), hide)),
+        **{name: mask_texts(value, hide) for name, value in overview_document(plan.overview).items() if value},
         "orphans": orphans_document(plan.orphans, hide, diff_text, shows_private=shows_private),
         "groups": groups,
     }
@@ -127,13 +128,14 @@ def _host_groups(
 
 
 def _is_idle(step: Step) -> bool:
-    return step.settled and step.verdict in (Verdict.NONE, Verdict.READ) and step.replacement is None
+    return step.is_idle and step.replacement is None
 
 
 def _step(
     step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool, is_private_file: bool
 ) -> dict[str, Any]:
     """Return the JSON object for `step`."""
+    files.recognize_keys([step.arguments, step.shown_arguments, step.shown_keywords])
     arguments = ShownArguments(step, hide, is_private_file=is_private_file)
     # The text of a file is left to its diff, which knows what to hide.
     with_text = not (_shows_all_text(step, diff) or step.hides_diff or files.includes(file_names(step)))

@@ -17,10 +17,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Plan, Step
 
-HIDDEN_TEXT = "(text of a private file; --diff shows it)"
-TEXT_OPTIONS = frozenset({"content", "line", "value", "values", "block", "replace", "job"})
-"""The options of a module that hold text for its file."""
-
 _FILE_OPTIONS = frozenset({"dest", "path", "job"})
 
 

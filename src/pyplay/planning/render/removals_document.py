@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.model import Unreadable
 from pyplay.planning.model.removals import IS_PUBLIC, Disposition, Orphans, Removal
 from pyplay.planning.render.private_files import counted
+from pyplay.report.masking import mask_texts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -59,7 +60,7 @@ def orphans_document(
         items = items_by_scope[scopes[0]]
         if orphans.prunes and orphans.forget_command:  # these commands name the scopes, so they come after the grouping
             for item, removal in zip(items, removals_by_scope[scopes[0]], strict=True):
-                item.update(hide(_commands(orphans, removal, scopes)))
+                item.update(mask_texts(_commands(orphans, removal, scopes), hide))
         groups.append({"hosts": [hide(scope) for scope in scopes], "removals": items})
     notes = list(orphans.notes)
     if any(removal.sealed for removal in shown):

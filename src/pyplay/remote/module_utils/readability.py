@@ -49,7 +49,8 @@ def barriers_of(files: list, args: dict, result: dict) -> dict:
     If the call does not know its files, they are those that its diff or its arguments name.
     """
     if not files:
-        diffs = result.get("diff") if isinstance(result.get("diff"), list) else [result.get("diff")]
+        diffs = result.get("diff")
+        diffs = diffs if isinstance(diffs, list) else [diffs]
         names = [diff.get("before_header") for diff in diffs if isinstance(diff, dict)]
         names += [args.get("path"), args.get("dest")]
         paths = [os.path.expanduser(name.split(" (content)")[0]) for name in names if isinstance(name, str)]

@@ -97,7 +97,7 @@ class JsonReporter(QuietReporter):
         for chunk in self._encode_object(
             [*entries.items(), ("plays", self._encode_array(map(self._encode_play, self._plays)))]
         ):
-            self.output.out(self.output.mask(chunk))
+            self.output.out(self.output.masked_json(chunk))
         self.output.out("\n")
 
     def _encode_play(self, play: _Play) -> Iterator[str]:

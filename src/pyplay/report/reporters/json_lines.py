@@ -85,4 +85,4 @@ class JsonLinesReporter(QuietReporter):
 
     def _write(self, event: Event, name: str, values: Mapping[str, Any]) -> None:
         line = {"_event": name, "_timestamp": utc_text(event.time), **values}
-        self.output.line(dump_utf8(line, indent=self._indent, separators=(",", ":")))
+        self.output.out(self.output.masked_json(dump_utf8(line, indent=self._indent, separators=(",", ":"))) + "\n")

@@ -41,7 +41,7 @@ class TreeReporter(Reporter):
         try:
             self._directory.mkdir(parents=True, exist_ok=True)
             for host, text in self._last.items():
-                write_atomically(self._directory / host.replace("/", "_"), [self._output.mask(text)])
+                write_atomically(self._directory / host.replace("/", "_"), [self._output.masked_json(text)])
         except OSError as error:
             text = f"cannot write results to {self._directory}: {error.strerror or error}"
             self._warn(Diagnostic("tree", text, severity=Severity.WARNING, help="choose a writable directory"))

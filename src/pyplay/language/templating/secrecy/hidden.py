@@ -1,4 +1,4 @@
-"""Treat what a task with `no_log` has registered or set as a secret, once a task without `no_log` reads it.
+"""Treat what a task with `no_log` has registered, set or loaded as a secret, once a task without `no_log` reads it.
 
 Such a variable is recognized by its name. Its value keeps its types, because they tell who may have chosen a text.
 A result also holds much that is no secret, such as `root` or `0644`, and masking that would garble all other output.
@@ -19,10 +19,13 @@ if TYPE_CHECKING:
 IS_UNSHOWN: ContextVar[bool] = ContextVar("is_unshown", default=False)
 """Whether nothing shows what templates read now, as in a condition or a task with `no_log`."""
 
+FACTS = "ansible_facts"
+
 _MAX_DEPTH = 20
 _MAX_NUMBER = 1 << 128
 _COMMON_VALUE = re.compile(r"[A-Za-z]{,7}|-?[0-9]{,5}|localhost|127\.0\.0\.1")
 _SETTING = re.compile(r"[a-z]{1,12}(-[a-z]{1,8})?")  # such as `production` or `www-data`, under a key such as `user`
+_PATH = re.compile(r"(/[a-z_.-]{1,24}([0-9][0-9.]{,4})?)+/?")  # such as `/srv/app`, but no path with a token in it
 _KEYWORDS = ("true", "false", "none", "null")
 _OUTPUT_KEYS = ("stdout", "stderr", "content")
 _DESCRIPTIVE_KEYS = frozenset({
@@ -58,4 +61,4 @@ def _may_be_secret(name: str, text: str, *, is_nested: bool) -> bool:
     if names_secret(name):
         return text.lower() not in _KEYWORDS
     is_setting = is_nested and not name.startswith(_OUTPUT_KEYS) and _SETTING.fullmatch(text)
-    return not (is_setting or is_common(text))
+    return not (is_setting or is_common(text) or _PATH.fullmatch(text))
