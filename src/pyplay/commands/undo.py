@@ -28,6 +28,7 @@ from pyplay.commands.reverting import (
     unsettled,
 )
 from pyplay.commands.undo_choice import (
+    advice_to_undo_another,
     check_can_be_undone,
     check_own_run,
     find_run,
@@ -57,7 +58,7 @@ from pyplay.planning.remove.execute.actions import with_actions
 from pyplay.planning.remove.execute.notifying import RemovalHandlers, with_all_handlers
 from pyplay.planning.remove.execute.probing import probe
 from pyplay.planning.remove.execute.rehearsal import Rehearsal
-from pyplay.planning.remove.execute.remover import Remover
+from pyplay.planning.remove.execute.remover import FAILED, Remover
 from pyplay.planning.remove.execute.rollback import Rollback
 from pyplay.planning.remove.undo.file_restore import BLOCKED, FileRestore
 from pyplay.planning.remove.undo.observed import OPTION, without_restored
@@ -127,9 +128,12 @@ def undo(
             undoing = Undoing(remover, run, stack, changes, covered, playbooks=playbooks, drains=drains)
             code = undoing.confirm(ask=not auto_approve)
             if code is None:
-                return end_command(history, undoing.carry_out())
-            unsettled_code = report_unsettled(remover, stack, run.name)
-            return end_command(history, code or unsettled_code)
+                code = undoing.carry_out()
+            else:
+                unsettled_code = report_unsettled(remover, stack, run.name)
+                code = code or unsettled_code
+            idle_code = undoing.report_if_idle()
+            return end_command(history, code or idle_code)
 
 
 class Undoing:
@@ -270,6 +274,27 @@ class Undoing:
         orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
         return confirm(self._remover, orphans, "undo", ask=ask, other_work=self._other_work, refusal=refusal)
 
+    def report_if_idle(self) -> int:
+        """If the undo has nothing that it can revert, say so and name another run. Return the exit code for that.
+
+        It is enough that the changes are gone already, as after an earlier undo, or that hosts return to service.
+        """
+        remover, run = self._remover, self._run
+        claims = list(self._changes.claims_of_changes())
+        if not claims:
+            cause = "changed no resource"
+        elif not any(map(remover.covers, claims)):
+            cause = "changed no resource on the selected hosts"
+        elif self._removals and all(map(_is_left, self._removals)) and not self._completed:
+            cause = "has no change that can be reverted now"
+        else:
+            return 0
+        if self._rollback.drained and run.unfinished:
+            return 0
+        advice = advice_to_undo_another(remover.ledger, run)
+        remover.print_line(f"Nothing is reverted, because run {run.name} {cause}" + (f"; {advice}." if advice else "."))
+        return FAILED
+
     def _find_playbooks(self) -> Sequence[str]:
         """Return the playbooks that --run-handlers would open. Raises AuthorError."""
         own = self._remover.project
@@ -318,6 +343,10 @@ class Undoing:
         elif completed:
             hosts = completed.union(undone_hosts(remover.ledger, self._run))
             amend(remover.ledger, self._run.name, undone_hosts=sorted(hosts))
+
+
+def _is_left(removal: Removal) -> bool:
+    return removal.disposition is Disposition.KEEP and not removal.gone
 
 
 def _playbooks_of(name: str, request: RunRequest, caller: Caller) -> list[str]:

@@ -56,6 +56,15 @@ def _with_changes(runs: Sequence[RunRecord]) -> list[RunRecord]:
     return [run for run in runs if run.name in names]
 
 
+def advice_to_undo_another(ledger: Ledger, run: RunRecord) -> str:
+    """Return advice that names the last run whose changes are not undone, or "" if that is `run` or there is none."""
+    candidates = [other for other in _with_changes(read_runs(ledger)) if not other.undone]
+    candidates = [other for other in candidates if other.stack == run.stack] or candidates
+    if not candidates or candidates[-1].name == run.name:
+        return ""
+    return f"to undo another run, specify its ID; the latest with changes is {candidates[-1].name}"
+
+
 def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
     """Yield a note if `run` has followed a run that did not finish, and whose changes this undo leaves."""
     earlier = [each for each in read_runs(ledger) if each.name < run.name and each.stack == run.stack]
@@ -119,8 +128,6 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
             message += f": {join_names([*dict.fromkeys(tasks)])}"
     else:
         return run
-    earlier = [other for other in _with_changes(read_runs(ledger)) if other.name < name]
-    if is_last and earlier and (run.operation == "prune" or run.has_records):
-        advice = f"to undo an earlier run, specify its ID; the latest with changes is {earlier[-1].name}"
+    if is_last and (run.operation == "prune" or run.has_records) and (advice := advice_to_undo_another(ledger, run)):
         hint = f"{hint}; {advice}" if hint else advice
     raise OptionsError.of("unknown-run", message, help=hint or _LIST_HINT)

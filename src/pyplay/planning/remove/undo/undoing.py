@@ -175,6 +175,12 @@ class RunUndo:
         claims = [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
         return claims + [action.claim for action in self._actions[scope].values()]
 
+    def claims_of_changes(self) -> Iterator[Claim]:
+        """Yield the claims of the changes that an undo could revert on a host. Actions have none."""
+        for in_scope in self.scopes.values():
+            for records in in_scope.values():
+                yield from map(_claim_of, changes_among(records))
+
     def claims_to_lock(self, scope: str) -> list[Claim]:
         """Like `claims_in`. In a scope without changes, return the claims that the run has added, altered or ended."""
         if claims := self.claims_in(scope):
