@@ -134,6 +134,43 @@ def test_no_further_batch_starts(lab, site):
     assert "Not applied on second: Settings" in said
 
 
+ON_THE_HOST = {"when": "ansible_connection != 'local'"}
+MARK = {
+    "name": "Mark",
+    "shell": "touch {{ playbook_dir }}/marked",
+    "become": False,
+    "when": "inventory_hostname == 'second'",
+}
+HARMLESS_FILE = {"copy": {"dest": "/etc/harmless", "content": "{{ ansible_play_name }}"}} | ON_THE_HOST
+LOCK_OUT = DENY | ON_THE_HOST
+ROLLING = {"serial": 1, "order": "sorted"}
+ROLLOUTS = {  # the plays, the options, the exit code, and whether the second host is changed
+    "default": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], (), 2, False),
+    "ask without a terminal": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], ("--on-lockout", "ask"), 2, False),
+    "warn": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], ("--on-lockout", "warn"), 0, True),
+    "last batch": ([ROLLING | {"order": "reverse_sorted", "tasks": [LOCK_OUT, MARK]}], (), 2, True),
+    "no serial": ([[LOCK_OUT], [MARK]], (), 0, True),
+    "after another change": ([[HARMLESS_FILE], ROLLING | {"tasks": [LOCK_OUT, MARK]}], (), 2, False),
+    "due to an earlier play": ([[LOCK_OUT], ROLLING | {"name": "Roll", "tasks": [HARMLESS_FILE, MARK]}], (), 0, True),
+    "due to a later play": (
+        [ROLLING | {"order": "reverse_sorted", "tasks": [HARMLESS_FILE, MARK]}, [LOCK_OUT]],
+        (),
+        0,
+        True,
+    ),
+}
+
+
+@pytest.mark.parametrize("rollout", ROLLOUTS)
+def test_only_the_lockout_of_a_rolling_play_stops_the_apply(lab, site, rollout):
+    plays, options, code, is_marked = ROLLOUTS[rollout]
+    site.inventory = lab.inventory(hosts=HOST, extra="[ungrouped]\nsecond ansible_connection=local")
+    site.write(*plays)
+    said = site.run(*APPLY, *options, code=code)
+    assert LOCKED_OUT in said
+    assert ("No further batch starts" in said, (lab.directory / "marked").exists()) == (bool(code), is_marked)
+
+
 CLOSE_ROOT = [
     {"user": {"name": "new", "groups": "sudo"}},
     {"authorized_key": {"user": "new", "key": "{{ lookup('file', ansible_ssh_private_key_file ~ '.pub') }}"}},

@@ -150,7 +150,7 @@ class Settings:
     max_prune: int = own_setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
     on_lockout: str | None = own_setting(
         None,
-        "What follows if a changed host refuses a new login; if not set, ask, or warn under --auto-approve.",
+        "What follows if a changed host refuses a new login; if not set, ask, or warn and stop a rolling play.",
         choices="ask undo warn ignore",
     )
     undo_runs: int = own_setting(0, "The runs with changes, per stack, that can still be undone; 0 for all.")

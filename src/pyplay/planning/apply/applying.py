@@ -115,6 +115,7 @@ def apply_plan(
                     mode=ReadLoggingMode(mode) if recording else mode,
                     observer=BatchPrune(progress, applier, pruner, recording) if pruner and recording else progress,
                     keeps_workers=recording is not None,
+                    has_own_batches=True,
                     observing=recording.observing if recording else nullcontext,
                     tracking=progress.tracking,
                 )

@@ -5,8 +5,8 @@ that change machines go through a `LoginGuard`:
 
 1. It notes each machine that a task changes (`changed`).
 2. Before the run closes the connection to such a machine, it tries a new login (`check`; see `tasks.login_check`).
-3. If the login is refused, it warns or asks the user. If the change is to be undone, the machine goes into
-   `locked_out`, and the workers stay.
+3. If the login is refused, it warns or asks the user. A rolling play stops, unless the user has chosen to continue. If
+   the change is to be undone, the machine goes into `locked_out`, and the workers stay.
 4. The guard's owner then calls `begin_undo`, which moves those machines to `undoing`, and undoes the run over the open
    connections.
 """
@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import ExitStack, closing, contextmanager, nullcontext
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.runs import Tracking
+    from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer, RunContext
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
@@ -85,10 +86,13 @@ class LoginGuard(ExitStack):
         self._project = project
         self._console = console
         self._operation = operation
-        choice = project.request.on_lockout or project.settings.on_lockout or (WARN if auto_approve else ASK)
+        chosen = project.request.on_lockout or project.settings.on_lockout
+        choice = chosen or (WARN if auto_approve else ASK)
         if choice == ASK and not console.terminal.interactive:
             choice = WARN
         self.choice = choice
+        # A destroy is meant to remove everything, which may include the login.
+        self._stops_rollouts = choice == WARN and chosen != WARN and operation != "destroy"
         self.can_undo = operation != "undo"
         self.plan: Plan | None = None
         self.locked_out: dict[str, _Change] = {}
@@ -106,8 +110,10 @@ class LoginGuard(ExitStack):
         self._unchecked: dict[str, _Change] = {}  # the changed machines whose login has yet to be tried
         self._with_undo: set[str] = set()  # the machines that have a change which an undo takes back
         self._without_undo: dict[str, str] = {}  # by machine, the latest change for which no undo is known
+        self._is_rolling = False  # whether the current batch is one of a rolling play
 
         # Filled by the checks.
+        self._is_due_to_rollout: dict[str, bool] = {}  # by machine that refuses, whether a rolling play is the cause
         self._refusing: set[str] = set()  # the machines whose last check has failed
         self._untested: dict[str, str] = {}  # by machine, why no new login could be tried
 
@@ -121,12 +127,14 @@ class LoginGuard(ExitStack):
         mode: RunMode | Callable[[], RunMode],
         tracking: Tracking = nullcontext,
         keeps_workers: bool = False,
+        has_own_batches: bool = False,
         **options: Any,
     ) -> int:
         """Like the function `run_playbooks`, but check the login of a changed machine before its host leaves the run.
 
         The others are left to `check`. During the undo of a lockout, plays run in the workers that are still connected.
-        With `keeps_workers`, the workers stay until `check` even if no login is to be checked.
+        With `keeps_workers`, the workers stay until `check` even if no login is to be checked. With
+        `has_own_batches`, the plays' batches are those of the operation, and not just the handlers of a removal.
         """
         if self.choice == IGNORE and not keeps_workers:
             return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
@@ -140,7 +148,9 @@ class LoginGuard(ExitStack):
         @contextmanager
         def guarding(context: RunContext) -> Generator[RunContext]:
             with tracking(context) as tracked:
-                observer = _ChangeObserver(tracked.observer, self, project.loader.plays)
+                observer = _ChangeObserver(
+                    tracked.observer, self, project.loader.plays, reports_batches=has_own_batches
+                )
                 yield tracked if self.undoing else replace(tracked, observer=observer, may_leave=self._may_leave)
 
         return run.run(project, console, playbooks, guarding, **options)
@@ -193,6 +203,18 @@ class LoginGuard(ExitStack):
             del self._unchecked[machine]
         return by_verdict[Verdict.REFUSED]
 
+    def begin_batch(self, *, is_rolling: bool) -> None:
+        """Note that a batch begins, and whether its play is a rolling one.
+
+        Only the lockouts of rolling plays stop a run. So between the two kinds of play, the logins are tried to tell
+        which is the cause. Nothing is reported yet, because a later play may fix the login.
+        """
+        if self._stops_rollouts and is_rolling != self._is_rolling:
+            refusing = self.refusing(self._unchecked.keys())
+            for machine in refusing:
+                self._is_due_to_rollout.setdefault(machine, self._is_rolling)
+        self._is_rolling = is_rolling
+
     def changed(self, machine: str, host: str, name: str, play: Play | None = None, *, is_sure: bool = True) -> None:
         """Note that the latest run has made the change `name` on `machine` for a task of `host`, or may have."""
         if not self._runs or self.undoing or self.choice == IGNORE:
@@ -235,6 +257,7 @@ class LoginGuard(ExitStack):
         In between, `last_use` gets the workers of the latest run.
         """
         self._check(list(self._unchecked))
+        self._is_rolling = False
         self._name_untested()
         if last_use is not None and self._runs and self._runs[-1].is_usable:
             last_use(self._runs[-1])
@@ -297,6 +320,7 @@ class LoginGuard(ExitStack):
             if choice == _AGAIN:
                 continue
             if choice != UNDO:
+                self._stop_rollout(refusing)
                 return
             self.has_stopped = True
             for machine in mendable:
@@ -305,6 +329,18 @@ class LoginGuard(ExitStack):
                     failure = f"locked out of {machine}: {refusing[machine].reason}"
                     self._console.history().reverted(changes[machine].host, "Test a new login", "", (), failure)
             return
+
+    def _stop_rollout(self, refusing: Collection[str]) -> None:
+        """End the operation if a rolling play is why machines are `refusing`: its next batch would do the same."""
+        for machine in refusing:
+            self._is_due_to_rollout.setdefault(machine, self._is_rolling)
+        causes = sorted(machine for machine in refusing if self._is_due_to_rollout[machine])
+        if self._stops_rollouts and causes:
+            self.has_stopped = True
+            self._console.write_note(
+                f"No further batch starts, because a rolling play locked you out of {join_names(causes)}. "
+                "If that is intended, rerun with --on-lockout warn, and use --limit to select the remaining hosts.\n"
+            )
 
     def _outcomes(self, changes: Mapping[str, _Change]) -> dict[Verdict, dict[str, LoginOutcome]]:
         """Log in to the machines of `changes`, and return their outcomes by verdict."""
@@ -321,6 +357,8 @@ class LoginGuard(ExitStack):
             for machine in machines:
                 outcome = result[machine] if isinstance(result.get(machine), LoginOutcome) else untested
                 by_verdict[outcome.verdict][machine] = outcome._replace(reason=self._shown(outcome.reason))
+        for machine in by_verdict[Verdict.WORKS]:
+            self._is_due_to_rollout.pop(machine, None)
         return by_verdict
 
     def _refusals(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:
@@ -418,10 +456,18 @@ class LoginGuard(ExitStack):
 class _ChangeObserver(ForwardingObserver):
     """Tells `guard` of each task that has changed a machine, or may have."""
 
-    def __init__(self, observer: Observer, guard: LoginGuard, plays: Mapping[int, Play]) -> None:
+    def __init__(
+        self, observer: Observer, guard: LoginGuard, plays: Mapping[int, Play], *, reports_batches: bool
+    ) -> None:
         super().__init__(observer)
         self._guard = guard
         self._plays = plays
+        self._reports_batches = reports_batches
+
+    def batch_made(self, batch: object) -> None:
+        if self._reports_batches:
+            self._guard.begin_batch(is_rolling=cast("Batch", batch).rollout.is_rolling)
+        super().batch_made(batch)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         traits = traits_of(task.resolved_action)

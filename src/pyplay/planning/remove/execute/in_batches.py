@@ -25,6 +25,8 @@ def in_batches(
     for number, batch in enumerate(batches, 1):
         if len(batches) > 1:
             remover.print_line(f"Batch {number} of {len(batches)}: {join_names(batch.hosts)}")
+        if remover.guard:
+            remover.guard.begin_batch(is_rolling=batch.rollout.is_rolling)
         remover.throttle = batch.throttle
         failed = {*carry_out(batch), *remover.hosts_that_missed(batch.removals)}
         if number == len(batches):
