@@ -102,7 +102,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
             made = _make(project, console, destroy=request.destroy)
             brief = request.brief and not project.options.verbosity
             document = making.describe(project, made, shows_private=project.shows_private_text, brief=brief)
-            return Planned(document, console, _check_key(project, made), made.is_complete)
+            return Planned(document, console, _check_with_ledger(project, made), made.is_complete)
     from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
@@ -117,19 +117,21 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
         not with_diff: making.describe(project, proposal.plan, shows_private=not with_diff),
     }
     plan_file.write_proposal(request.out, replace(proposal, document=documents[False]), documents[True], key, VERSION)
-    return Planned(proposal.document, console, _check_key(project, proposal.plan), proposal.plan.is_complete)
+    return Planned(proposal.document, console, _check_with_ledger(project, proposal.plan), proposal.plan.is_complete)
 
 
-def _check_key(project: Project, made: Plan) -> bool:
-    """Return whether the ledger would accept the key of the apply of `made`. If not, warn."""
+def _check_with_ledger(project: Project, made: Plan) -> bool:
+    """Warn of what would make the apply of `made` be refused. Return whether the ledger would accept its key."""
     if made.ledger is None or made.destroys:
         return True
     from pyplay.planning.record.opening import key_problem, open_ledger  # noqa: PLC0415
+    from pyplay.planning.record.sources import lost_sources  # noqa: PLC0415
 
     with closing(open_ledger(project)) as ledger:
         problem = key_problem(ledger)
-    if problem:
-        project.warn(replace(problem, severity=Severity.WARNING, notes=("an apply would be refused",)))
+        lost = lost_sources(project, ledger, made.ledger.stack, made.ledger)
+    for refusal in filter(None, (problem, *lost)):
+        project.warn(replace(refusal, severity=Severity.WARNING, notes=("an apply would be refused",)))
     return problem is None
 
 
@@ -269,6 +271,7 @@ def carry_out(
     from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
     from pyplay.planning.apply.applying import apply_plan  # noqa: PLC0415
     from pyplay.planning.apply.task_checks import ApplyOptions  # noqa: PLC0415
+    from pyplay.planning.snapshot.supplied import inputs_digest  # noqa: PLC0415
 
     options = ApplyOptions(
         strict=request.strict,
@@ -296,7 +299,15 @@ def carry_out(
         ) as guard:
             guard.plan = plan
             code = apply_plan(
-                project, console, playbooks, plan, options, guard=guard, locks=locks, fingerprint=proposal.fingerprint
+                project,
+                console,
+                playbooks,
+                plan,
+                options,
+                guard=guard,
+                locks=locks,
+                inputs=inputs_digest(proposal),
+                fingerprint=proposal.fingerprint,
             )
             if code == 0 and plan.ledger is not None and (plan.orphans.unwanted or plan.orphans.has_work):
                 # No task looks at a resource that was pruned or superseded, so none ends its drift in the status.

@@ -65,7 +65,7 @@ ACTION_HOSTS = "action hosts"
 """One document per stack, with the host of each action that runs on only one. See `planning.record.applied_actions`."""
 
 CHANGED = "changed"
-"""One document per stack and host, with the last apply that changed the host. See `planning.record.last_changes`."""
+"""One document per stack and host, with the last apply that changed each task. See `planning.record.last_changes`."""
 
 TREES = "trees"
 """One document per stack and host, with the trees that rsync has sent there. See `planning.record.unread_trees`."""

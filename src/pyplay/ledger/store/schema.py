@@ -34,6 +34,7 @@ MIGRATIONS = (
     (),  # what a host is owed includes debts, and claims may have a `place`
     (),  # entries have readings, and documents the last apply's actions; an older pyplay would leave them out of date
     (),  # a run's changes include observed files, which an older pyplay would take for resources
+    (),  # the last changes of a host are recorded by task, and runs have their inventory sources
 )
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
 

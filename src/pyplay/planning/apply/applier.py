@@ -124,7 +124,7 @@ class Applier(Observer):
         self.actions = 0
         self.failed_actions = 0
         self.failed_steps: set[tuple[str, str]] = set()  # host and address
-        self.changed_hosts: set[str] = set()  # for which a resource has changed, or an action that is not routine ran
+        self._changed: defaultdict[str, set[str]] = defaultdict(set)  # by host, the addresses for `changed_tasks`
         self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
         self.contradicted: dict[str, TaskResult] = {}
         self.unshown: defaultdict[str, list[str]] = defaultdict(list)
@@ -142,7 +142,7 @@ class Applier(Observer):
     @property
     def may_have_acted(self) -> bool:
         """Whether any task may have changed something so far. One whose answer is missing may have."""
-        return self._has_acted or bool(self.unanswered_hosts())
+        return self._has_acted or bool(self._unanswered_tasks())
 
     def _has_changed_nothing(self, host: str, task: Task) -> bool:
         """Whether there is evidence that `task` has changed nothing on `host`, although it has not answered."""
@@ -286,8 +286,8 @@ class Applier(Observer):
         for step in steps_of(result):
             self._count_changes(result.host, step)
             self._count_actions(task, result, step)
-            if result.host not in self.changed_hosts and self._is_change(task, result, step):
-                self.changed_hosts.add(result.host)
+            if self._is_change(task, result, step):
+                self._changed[result.host].add(step.address)
             if step.verdict is Verdict.FAILURE:
                 has_run = result.ignored
                 self.failed_steps.add((result.host, stable_address(step.address)))
@@ -310,9 +310,17 @@ class Applier(Observer):
         planned = self._approvals.own_steps(result.host, step.address, step.item)
         return not (_only_reads(task) or any(each.standing or each.harmless for each in planned))
 
-    def unanswered_hosts(self) -> set[str]:
-        """Return the hosts on which a task may have changed something, although it has not answered."""
-        return {host for (host, _), task in self._unanswered.items() if not self._has_changed_nothing(host, task)}
+    def _unanswered_tasks(self) -> list[tuple[str, str]]:
+        """Return the host and address of each task that may have changed something, although it has not answered."""
+        unanswered = self._unanswered.items()
+        return [(host, address) for (host, address), task in unanswered if not self._has_changed_nothing(host, task)]
+
+    def changed_tasks(self) -> dict[str, set[str]]:
+        """Return, by host, the addresses of the tasks that have changed a resource or run a new action, or may have."""
+        changed = {host: set(addresses) for host, addresses in self._changed.items()}
+        for host, address in self._unanswered_tasks():
+            changed.setdefault(host, set()).add(address)
+        return changed
 
     def has_run(self, host: str, planned: Step) -> bool:
         """Whether the `planned` action or undecided step has run on `host`."""

@@ -86,17 +86,19 @@ def apply_plan(
     *,
     guard: LoginGuard,
     locks: Locks | None = None,
+    inputs: str,
     fingerprint: str = "",
 ) -> int:
     """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does.
 
-    A plan from a file has a `fingerprint`, by which the ledger lets it be applied only once.
+    `inputs` is the digest of the plan's inputs. A plan from a file has a `fingerprint`, by which the ledger lets it be
+    applied only once.
     """
     applier = Applier(plan, project.store, options)
     progress = ApplyProgress(project, console, playbooks, applier, plan)
     if options.no_refresh and console.history:
         console.history().journal.add("unrefreshed")
-    with record_apply(project, plan, locks, fingerprint) as recording:
+    with record_apply(project, plan, locks, inputs=inputs, fingerprint=fingerprint) as recording:
         note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
         ledger_view = recording.recorder.ledger_view if recording else None
         mode = ApplyMode(plan, options, project.loader.tasks.values(), ledger_view)
@@ -128,14 +130,14 @@ def apply_plan(
             raise
         except (AuthorError, KeyboardInterrupt):  # such as a wrong vault password, or Ctrl-C while the workers start
             progress.end(finished=())
-            _record_changed_hosts(recording, applier)
+            _record_changed_tasks(project, recording, applier, is_whole_run=False)
             if recording is not None and not applier.may_have_acted:
                 recording.release_plan()
             elif recording is not None:
                 recording.recorder.taint_triggered(applier.reached_with_triggers)
             raise
 
-        _record_changed_hosts(recording, applier)
+        _record_changed_tasks(project, recording, applier, is_whole_run=not restricting_option(project))
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
         # If the apply has changed nothing, the mark is taken back, and the plan can be used again.
         is_carried_out = code == 0 and plan.has_work  # the mark then stays: the plan's removals are still to come
@@ -170,9 +172,12 @@ def _prepare_recorder(recording: ApplyRecording, project: Project, plan: Plan, p
         recording.last_reading.intact = read_unchecked(project, recording.ledger, recording.stack, plan)
 
 
-def _record_changed_hosts(recording: ApplyRecording | None, applier: Applier) -> None:
+def _record_changed_tasks(
+    project: Project, recording: ApplyRecording | None, applier: Applier, *, is_whole_run: bool
+) -> None:
     if recording is not None:
-        recording.last_changes.end(applier.changed_hosts | applier.unanswered_hosts(), recording.run)
+        project_tasks = [task.address for task in project.loader.tasks.values()] if is_whole_run else ()
+        recording.last_changes.end(applier.changed_tasks(), recording.run, project_tasks)
 
 
 def _record_actions(

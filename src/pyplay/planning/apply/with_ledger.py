@@ -1,8 +1,8 @@
 """What an apply does in the ledger: take locks, reject a stale plan, and let a saved plan be applied only once.
 
 A plan is stale if another run has since recorded a resource that it changes, or wanted one that it removes. It is also
-stale if its playbook has since changed one of its hosts, or if the ledger now has another machine under a host's name.
-That is checked after the hosts are locked, so no other apply can come between the check and the changes.
+stale if an apply has since run its tasks from different inputs, or if the ledger now has another machine under a host's
+name. That is checked after the hosts are locked, so no other apply can come between the check and the changes.
 
 A second apply of one plan would repeat its actions. So the plan is marked as applied before the first task, and the
 mark is taken back only if nothing can have changed.
@@ -16,6 +16,7 @@ from contextlib import ExitStack, closing, contextmanager
 from itertools import chain
 from typing import TYPE_CHECKING
 
+from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.base.user import who_am_i
 from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
@@ -35,6 +36,7 @@ from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
+from pyplay.planning.record.sources import lost_sources
 from pyplay.planning.record.unread_trees import UnreadTrees
 from pyplay.report.shown import printable
 
@@ -60,10 +62,12 @@ class EarlyLocks(ExitStack):
         self.locks: Locks | None = None
 
     def take(self, project: Project) -> None:
-        """Lock the hosts of the project's plays until the `with` block ends. Raises LedgerError."""
+        """Lock the hosts of the project's plays until the `with` block ends. Raises LedgerError and InventoryError."""
         if uses_ledger(project):
             ledger = self.enter_context(closing(open_ledger(project)))
             check_key(ledger)
+            if self._operation == "apply":  # before the hosts are probed, and approval is asked for
+                _refuse_lost_sources(project, ledger, stack_of(project))
             self.locks = self.enter_context(locks_of(project, ledger, f"{self._operation} {stack_of(project)}"))
             self.locks.take([scope_lock(host) for host in hosts_of(project)])
 
@@ -112,18 +116,22 @@ def record_apply(
     project: Project,
     plan: Plan,
     locks: Locks | None = None,
-    fingerprint: str = "",
+    *,
+    inputs: str,
+    fingerprint: str,
 ) -> Generator[ApplyRecording | None]:
     """Lock the ledger for applying `plan`, and yield the recording.
 
     If the ledger is disabled, yield None. `locks` are the locks that were taken before planning, if any.
-    A saved plan is marked as applied under its `fingerprint`. Raises LockedError and StaleError.
+    `inputs` is the digest of the plan's inputs. A saved plan is marked as applied under its `fingerprint`.
+    Raises LockedError, StaleError and InventoryError.
     """
     if plan.ledger is None and not uses_ledger(project):
         yield None
         return
     stack = plan.ledger.stack if plan.ledger else stack_of(project)
     with closing(open_ledger(project)) as ledger, ExitStack() as exit_stack:
+        _refuse_lost_sources(project, ledger, stack, plan.ledger)
         held_locks = locks or exit_stack.enter_context(locks_of(project, ledger, f"apply {stack}"))
         held_locks.take(_locks_for(plan, ledger, held_locks.holder.id))
         held_locks.retake_if_suspended()
@@ -131,7 +139,7 @@ def record_apply(
         # ever since, no other apply can have crashed on them.
         if locks is None:
             resolve_intents(project, ledger)
-        changes = LastChanges(ledger, stack, fingerprint)
+        changes = LastChanges(ledger, stack, plan, inputs=inputs, fingerprint=fingerprint)
         _refuse_stale(_why_stale(project, plan, ledger, changes, fingerprint), "nothing was applied")
 
         owner = plan.ledger.project if plan.ledger else project_of(project)
@@ -142,7 +150,7 @@ def record_apply(
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         AppliedSteps(ledger, stack).begin(plan)
-        changes.begin(plan, recording.run)
+        changes.begin(recording.run)
         if plan.ledger is not None:
             recording.expect_machines(plan.ledger)
         if fingerprint:
@@ -157,6 +165,11 @@ def record_apply(
         yield recording
         recording.end()
         trim(ledger, stack, project.settings.undo_runs)
+
+
+def _refuse_lost_sources(project: Project, ledger: Ledger, stack: str, basis: Basis | None = None) -> None:
+    if errors := lost_sources(project, ledger, stack, basis):
+        raise InventoryError(errors)
 
 
 def _locks_for(plan: Plan, ledger: Ledger, holder_id: str) -> set[str]:
@@ -186,7 +199,7 @@ def _resources_of(plan: Plan) -> Iterator[tuple[Key, bool]]:
 def _why_stale(project: Project, plan: Plan, ledger: Ledger, changes: LastChanges, fingerprint: str) -> Iterable[str]:
     """Return the reasons why `plan` can no longer be applied, if there are any."""
     reasons = list(stale_reasons(plan, ledger, trusts_unchanged=project.request.no_refresh))
-    reasons = reasons or list(chain(outdated_removals(plan, ledger), changes.stale_reasons(plan)))
+    reasons = reasons or list(chain(outdated_removals(plan, ledger), changes.stale_reasons()))
     if fingerprint and plan.ledger is not None:
         reasons = reasons or list(_replaced_machines(plan.ledger, ledger))
     if fingerprint and (applied := ledger.document(APPLIED, fingerprint).body):

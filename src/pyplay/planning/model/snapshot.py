@@ -23,6 +23,8 @@ OF_PATHS = (STAT, LISTING, CONTENT, IS_LINK, "readlink", "realpath", "ismount")
 """The kinds of record that describe a path."""
 VARIABLE = "variable"
 """The kind of record for the environment."""
+CLOCK = "clock"
+"""The kind of record for the time. If its subject is the key of a lookup's record, that lookup only tells the time."""
 
 
 class FileStatus(NamedTuple):

@@ -71,7 +71,7 @@ class Recording:
         origin = origin_of_run(project.settings, project.request)
         if basis and basis.project:
             origin = origin | {"project": basis.project}
-        self._document = new_run(stack, operation, project.run_id, **origin)
+        self._document = new_run(stack, operation, project.run_id, sources=sources_digest(self._sources), **origin)
         self._project = project
         self._secrets = project.secrets
         self._rollouts: RolloutRecorder | None = None  # set by `observing`

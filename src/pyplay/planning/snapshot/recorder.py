@@ -16,6 +16,7 @@ import datetime as dt
 import errno
 import json
 import os
+import re
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -24,9 +25,11 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs, paths
 from pyplay.base.source.inputs import PASSWORD
+from pyplay.base.source.prefixes import short_name
 from pyplay.language.templating.unknowns.present import has_assumed
 from pyplay.planning.model.codec import encode
 from pyplay.planning.model.snapshot import (
+    CLOCK,
     CONTENT,
     STAT,
     VARIABLE,
@@ -51,6 +54,7 @@ CREDENTIAL = "credential"
 
 # Larger files are read once, when the plan ends. Otherwise every worker would hold and send a copy.
 _MAX_EAGER_BYTES = 1 << 20
+_DATE_COMMAND = re.compile(r"""date( -u| --utc| -I\w*| --iso-8601[=\w]*)*( ['"]?\+[\w%:./ '"-]+)?""")
 
 
 class Recorder(SnapshotView):
@@ -96,12 +100,14 @@ class Recorder(SnapshotView):
             self._add(f"{VARIABLE} {name}", value)
         return value
 
-    def _answered(self, key: str, value: Any) -> None:
+    def _answered(self, question: inputs.Question, key: str, value: Any) -> None:
         if has_assumed():  # the answer may rest on a variable that has another value in the apply
             return
         # Unknown values and plugins' own objects cannot be stored. The apply computes them again.
         with suppress(TypeError):
             self._add(key, encode(value))
+        if _only_tells_time(question):
+            self._add(f"{CLOCK} {key}", None)
 
     def take_records(self) -> Mapping[str, Any] | None:
         """Return the records made since the last call, so that a worker can send them to the controller."""
@@ -152,6 +158,15 @@ class Recorder(SnapshotView):
         )
         # Answers are stored as JSON, so look for a secret as JSON escapes it, without the quotes.
         return tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
+
+
+def _only_tells_time(question: inputs.Question) -> bool:
+    """Whether `question` is a lookup such as `lookup('pipe', 'date +%s')`."""
+    match question:
+        case ("lookup", str(name), [str(command)], _):
+            return short_name(name) == "pipe" and _DATE_COMMAND.fullmatch(command) is not None
+        case _:
+            return False
 
 
 def _read_large_file(path: str, large: LargeFile, *, whole: bool) -> bytes | LargeFile:

@@ -39,6 +39,8 @@ from pyplay.planning.snapshot.view import SnapshotView
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.base.source.inputs import Question
+
 _ABSENT = Failure(errno.ENOENT)
 
 
@@ -132,7 +134,7 @@ class Replay(SnapshotView):
         value = os.environ.get(name)
         return value if CURRENT.get() in (LIVE, NESTED) else self.records.get(f"{VARIABLE} {name}", value)
 
-    def _answered(self, key: str, value: Any) -> None:
+    def _answered(self, question: Question, key: str, value: Any) -> None:
         """Record nothing. A value that the plan did not record is computed afresh, as in a plain run."""
 
 

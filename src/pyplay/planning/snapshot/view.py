@@ -135,7 +135,7 @@ class SnapshotView(inputs.InputView, ABC):
         """Return a variable of the environment."""
 
     @abstractmethod
-    def _answered(self, key: str, value: Any) -> None:
+    def _answered(self, question: inputs.Question, key: str, value: Any) -> None:
         """Handle a newly computed answer for which there was no record. A recorder stores it."""
 
     def _recall(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
@@ -191,7 +191,7 @@ class SnapshotView(inputs.InputView, ABC):
                 raise UnrecordedQuestion
             with during(NESTED):
                 value = ask()
-            self._answered(key, value)
+            self._answered(question, key, value)
             if key not in self.records:  # `_answered` has not stored it
                 return value
         # Decode the record even if it was just made, so that two threads that ask at once both get the first answer.
