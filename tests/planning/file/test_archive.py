@@ -75,8 +75,8 @@ def test_the_key_must_fit(saved: Path, key: Key | None, message: str) -> None:
 
 
 def test_a_newer_format_asks_for_an_upgrade(tmp_path: Path) -> None:
-    write_archive(str(tmp_path / "x"), KEY, {"pyplay_version": "9.0.0", "format_version": 9}, {"plan": b""})
-    with pytest.raises(AuthorError, match=r"made by pyplay '9\.0\.0' in format 9.*upgrade pyplay"):
+    write_archive(str(tmp_path / "x"), KEY, {"pyplay_version": "9.0.0", "format_version": 99}, {"plan": b""})
+    with pytest.raises(AuthorError, match=r"made by pyplay '9\.0\.0' in format 99.*upgrade pyplay"):
         read(tmp_path / "x")
 
 
