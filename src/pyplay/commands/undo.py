@@ -284,6 +284,8 @@ class Undoing:
         if not claims:
             cause = "changed no resource"
         elif not any(map(remover.covers, claims)):
+            if remover.unknown_hosts:  # the preview has said that they are not in the inventory
+                return FAILED
             cause = "changed no resource on the selected hosts"
         elif self._removals and all(map(_is_left, self._removals)) and not self._completed:
             cause = "has no change that can be reverted now"
