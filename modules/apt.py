@@ -2,7 +2,6 @@
 
 import fnmatch
 import os
-import random
 import re
 import time
 
@@ -234,17 +233,14 @@ def fetch_lists(task):
     if task.check:
         task.module.notes["refreshes"] = True  # lets a plan know that the package lists would be updated
         return True
-    delay = 1.0
-    for attempt in range(max(args["update_cache_retries"], 1)):
-        if attempt:
-            time.sleep(min(delay, args["update_cache_retry_max_delay"]) + random.random())  # with jitter
-            delay *= 2
-        argv = ["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"]
-        rc, out, err = apt.run_when_unlocked(argv, args["lock_timeout"])
-        if rc == 0:
-            return apt.cache_time() != before
+    rc, out, err = apt.update_lists(
+        args["update_cache_retries"], args["update_cache_retry_max_delay"], args["lock_timeout"]
+    )
+    if rc == 0:
+        return apt.cache_time() != before
     text = [line for line in err.splitlines() if line[:3] in ("E: ", "W: ")]
-    phrase = phrases.APT_LOCKED if apt.is_locked(err) else phrases.APT_UPDATE_FAILED
+    lacks_lock = re.search("Could not get lock|Unable to lock", err)
+    phrase = phrases.APT_LOCKED if lacks_lock else phrases.APT_UPDATE_FAILED
     task.module.fail("%s: %s" % (phrase, "; ".join(text or [out.strip()])), stdout=out, stderr=err)
     return False
 

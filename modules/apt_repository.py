@@ -170,16 +170,10 @@ def write_changes(module, changes, originals):
 
 def update_package_lists(module, changes, lines_by_path):
     """Update the package lists; if that fails, restore the files."""
-    import time  # noqa: PLC0415  # needed only after a change
-
-    delay = 1.0
-    for attempt in range(max(module.args["update_cache_retries"], 1)):
-        if attempt:
-            time.sleep(min(delay, module.args["update_cache_retry_max_delay"]))
-            delay *= 2
-        rc, out, err = apt.run_when_unlocked(["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"], 60)
-        if rc == 0:
-            return
+    args = module.args
+    rc, out, err = apt.update_lists(args["update_cache_retries"], args["update_cache_retry_max_delay"], 60)
+    if rc == 0:
+        return
     for path in changes:
         if path in lines_by_path:
             data = "".join(line + "\n" for line in lines_by_path[path]).encode("utf-8", "surrogateescape")

@@ -103,3 +103,23 @@ def test_a_package_file_removes_only_what_it_replaces(
     program(programs, "dpkg", "echo unpacked")
     result = module("apt", deb=programs / "dpkg")
     assert (result.get("failed", False), result.get("stdout") == "unpacked\n") == (fails, not fails)
+
+
+@pytest.mark.parametrize(
+    ("error", "calls"),
+    [
+        ("E: Could not get lock /var/lib/apt/lists/lock. It is held by process 9 (apt)", 2),
+        ("dpkg: error: dpkg frontend lock was locked by another process with pid 9", 2),
+        ("E: Failed to fetch http://mirror.example/InRelease", 2),
+        ("E: Could not open lock file lock - open (13: Permission denied)\nE: Unable to lock directory lists/", 1),
+        ("E: Unable to acquire the dpkg frontend lock (lock-frontend), are you root?", 1),
+        ("E: Malformed entry 1 in list file a.list\nE: The list of sources could not be read.", 1),
+    ],
+)
+@pytest.mark.long
+@pytest.mark.sample(1)
+def test_only_a_temporary_failure_is_retried(module: RunModule, programs: Path, error: str, calls: int) -> None:
+    log = programs / "calls"
+    program(programs, "apt-get", f"[ -e {log} ] && echo >>{log} && exit\necho >{log}; echo '{error}' >&2; exit 100")
+    result = module("apt", update_cache=True, update_cache_retry_max_delay=0)
+    assert (log.read_text().count("\n"), bool(result.get("failed"))) == (calls, calls == 1)

@@ -14,7 +14,8 @@ from pyplay.remote.module_utils import process
 LISTS = "/var/lib/apt/lists"
 STAMP = "/var/lib/apt/periodic/update-success-stamp"
 NOTHING_TO_DO = re.compile(r"^0 upgraded, 0 newly installed, (?:0 downgraded, )?0 to remove", re.MULTILINE)
-_LOCKED = re.compile(r"Could not get lock|Unable to lock|Unable to acquire the dpkg frontend lock|was locked by")
+_LOCKED = re.compile(r"Could not get lock|locked by another process")  # without permission, it cannot "open" the lock
+_FETCHED = re.compile(r"^(?:Hit|Get|Ign|Err):|Failed to fetch", re.MULTILINE)
 ENVIRONMENT = {
     "DEBIAN_FRONTEND": "noninteractive",
     "DEBIAN_PRIORITY": "critical",
@@ -186,11 +187,6 @@ def cache_time() -> int:
     return 0
 
 
-def is_locked(err: str) -> bool:
-    """Whether the error output of an APT program says that it could not get a lock."""
-    return bool(_LOCKED.search(err))
-
-
 def run_when_unlocked(argv: list, timeout: float) -> tuple:
     """Run an APT program and return (rc, stdout, stderr).
 
@@ -199,9 +195,23 @@ def run_when_unlocked(argv: list, timeout: float) -> tuple:
     deadline = time.monotonic() + timeout
     while True:
         rc, out, err = process.run(argv, environment=ENVIRONMENT)
-        if rc == 0 or not is_locked(err) or time.monotonic() > deadline:
+        if rc == 0 or not _LOCKED.search(err) or time.monotonic() > deadline:
             return rc, out, err
         time.sleep(1)
+
+
+def update_lists(attempts: int, max_delay: float, lock_timeout: float) -> tuple:
+    """Run `apt-get update` and return (rc, stdout, stderr). Only a failure that involves a server is retried."""
+    import random  # noqa: PLC0415  # most tasks update nothing
+
+    argv = ["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"]
+    rc, out, err = run_when_unlocked(argv, lock_timeout)
+    for retry in range(attempts - 1):
+        if rc == 0 or not _FETCHED.search(out + err):
+            break
+        time.sleep(min(2**retry, max_delay) + random.random())  # with jitter
+        rc, out, err = run_when_unlocked(argv, lock_timeout)
+    return rc, out, err
 
 
 def summary(out: str) -> str:

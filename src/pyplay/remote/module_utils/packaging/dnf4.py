@@ -310,7 +310,7 @@ def answer_to(request: dict) -> dict:
             return {"rows": listing(base, request["list"])} if request["list"] else change(base, request)
     except RequestError as error:
         return {"error": error.args[0], "details": error.args[1]}
-    except dnf.exceptions.LockError as error:
+    except dnf.exceptions.ProcessLockError as error:
         return {"error": "lock", "details": [str(error)]}
     except dnf.exceptions.DepsolveError as error:
         return {"error": "solver", "details": [str(error)]}

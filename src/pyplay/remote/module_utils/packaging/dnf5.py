@@ -12,6 +12,7 @@ from pyplay.remote.module_utils.packaging.dnf4 import NOT_UPDATED, RequestError,
 _FORMAT = "--queryformat=%{name}|%{epoch}|%{version}|%{release}|%{arch}|%{repoid}|%{reason}\n"
 _TABLE_ROW = re.compile(r" +(replacing )?(\S+) +(\w+) +(?:(\d+):)?(\S+)-(\S+) +\S+ +[\d.]+ +\w*B *$")
 _NO_MATCH = re.compile(r"^No match for argument: (.+)$", re.MULTILINE)
+_LOCKED = re.compile(r"Failed to obtain rpm transaction lock|transaction lock .*\(Resource temporarily unavailable\)")
 _UNTRUSTED = re.compile(r'PGP check for package "(.+?)" .* has failed: (.*)')
 _LISTS = {
     "disable_plugin": "--disable-plugin",
@@ -113,7 +114,7 @@ class Dnf5:
         if untrusted:
             raise RequestError("signature", list(untrusted.groups()))
         _, is_unsolved, problems = err.partition("Failed to resolve the transaction:")
-        kind = "solver" if is_unsolved else "lock" if "transaction lock" in err else "other"
+        kind = "solver" if is_unsolved else "lock" if _LOCKED.search(err) else "other"
         raise RequestError(kind, [(problems or err or out).strip()])
 
     def _query(self, *arguments: str) -> list:
