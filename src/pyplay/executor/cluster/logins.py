@@ -15,6 +15,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable, UntrustedHost
 from pyplay.executor.cluster.calls import Shared
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, check_worker_can_log_in
+from pyplay.transport.connection.login.host_key_texts import append_command
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.ssh.failures import describe_key
 from pyplay.transport.connection.ssh.host_keys import KnownKeys
@@ -144,11 +145,10 @@ class LoginService:
             return True
         name = target.key_name if target.key_port == 22 else f"[{target.key_name}]:{target.key_port}"
         line = f"{name} {parsed.get_algorithm()} {base64.b64encode(parsed.public_data).decode()}"
-        file = target.known_hosts_file
-        file = "~/.ssh/known_hosts" if file in (None, "/dev/null") else shlex.quote(file)
+        command = append_command(f"echo {shlex.quote(line)}", target.known_hosts_file)
         reason = (
             f"the host key is not known ({describe_key(parsed)}, as the worker sees it). "
-            f"If you trust it, run on the controller: echo {shlex.quote(line)} >> {file}"
+            f"If you trust it, run on the controller: {command}"
         )
         raise UntrustedHost(options.host, target.address, reason)
 

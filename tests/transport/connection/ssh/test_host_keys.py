@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import re
+import subprocess
 from typing import TYPE_CHECKING
 
 import asyncssh
 import pytest
 from linear import lines_run
 
+from pyplay.transport.connection.login.host_key_texts import append_command
 from pyplay.transport.connection.ssh.host_keys import KnownHosts, KnownKeys
 
 if TYPE_CHECKING:
@@ -81,3 +83,19 @@ def test_small_rsa_keys_are_not_trusted() -> None:
     assert keys.trusted == [large, other]
     keys.drop_small(0)
     assert keys.trusted == [large, other]
+
+
+@pytest.mark.parametrize(
+    ("before", "separator"),
+    [("", ""), (f"h1 {KEYS[0]}\n", ""), (f"h1 {KEYS[0]}", "\n")],
+    ids=["empty", "complete", "no final newline"],
+)
+def test_a_new_key_gets_a_line_of_its_own(tmp_path: Path, before: str, separator: str) -> None:
+    path = tmp_path / "known_hosts"
+    path.write_text(before)
+    advice = append_command(f"echo h2 {KEYS[1]}", str(path))
+    KnownHosts([]).remember("h2", 22, asyncssh.import_public_key(KEYS[1]), str(path), hashed=False)
+    assert path.read_text() == f"{before}{separator}h2 {KEYS[1]}\n"
+    path.write_text(before)
+    subprocess.run(["/bin/sh", "-c", advice], check=True)
+    assert path.read_text() == f"{before}{separator}h2 {KEYS[1]}\n"

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import shlex
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
@@ -22,15 +24,32 @@ class HostKeyQuestion:
     fingerprint: str  # SHA256:…
 
 
+def lacks_final_newline(path: Path) -> bool:
+    """Whether a line that is appended to the file at `path` would be joined to its last line."""
+    try:
+        with path.expanduser().open("rb") as file:
+            file.seek(-1, os.SEEK_END)
+            return file.read(1) != b"\n"
+    except OSError:  # it is missing or empty
+        return False
+
+
+def append_command(command: str, file: str | None) -> str:
+    """Return a shell line that adds the output of `command` to the known_hosts `file`, or else to the default one."""
+    if file in (None, "/dev/null"):
+        file = word = "~/.ssh/known_hosts"
+    else:
+        word = shlex.quote(file)
+    return f"(echo; {command}) >> {word}" if lacks_final_newline(Path(file)) else f"{command} >> {word}"
+
+
 def unknown_key_message(target: SshTarget, key: str) -> str:
     """Return the message for an unknown host key, and how to add it. `key` is its type and fingerprint."""
     port = f"-p {target.port} " if target.port != 22 else ""
-    file = target.known_hosts_file
-    file = "~/.ssh/known_hosts" if file in (None, "/dev/null") else shlex.quote(file)
     shown = f" ({key})" if key else ""
     if target.jumps or target.proxy_command or target.key_name != target.address:  # ssh-keyscan knows none of these
         return f"the host key is not known{shown}. If you trust it, run pyplay or ssh on a terminal and confirm it"
-    command = f"ssh-keyscan {port}{shlex.quote(target.address)} >> {file}"
+    command = append_command(f"ssh-keyscan {port}{shlex.quote(target.address)}", target.known_hosts_file)
     return f"the host key is not known{shown}. If you trust it, run: {command}"
 
 

@@ -20,6 +20,7 @@ import asyncssh
 
 from pyplay.base.dataclass import dataclass
 from pyplay.transport.connection.login.config import matches
+from pyplay.transport.connection.login.host_key_texts import lacks_final_newline
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -109,7 +110,8 @@ class KnownHosts:
         written_name = _hash_name(entry) if hashed else entry
         descriptor = os.open(file, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
         with os.fdopen(descriptor, "ab") as stream:
-            stream.write(f"{written_name} {line}\n".encode())
+            separator = "\n" if lacks_final_newline(file) else ""
+            stream.write(f"{separator}{written_name} {line}\n".encode())
 
     def _lines(self, entry: str) -> Iterable[KeyLine]:
         yield from self._exact.get(entry, ())
