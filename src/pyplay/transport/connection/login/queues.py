@@ -6,6 +6,9 @@ at a time to one first hop, which is the host's own sshd, its bastion, or its Pr
 A stricter or busier server still drops some, before it sends its banner. The dropped login waits and retries. From then
 on, this worker makes only one login at a time to that server.
 
+Recent versions of ssh print the same line for such a drop as for an account that the server rejects. If that line is
+all that is known about a jump host, the login is retried only once, unless other logins have got through.
+
 `PerSourcePenalties` blocks an address after three failed logins. So if the built-in client fails where the system's ssh
 may succeed, that is tried only once for each server, and not for each inventory name or worker.
 
@@ -16,6 +19,7 @@ from __future__ import annotations
 
 import asyncio
 import random
+import re
 from typing import TYPE_CHECKING, TypeVar
 
 from pyplay.base.diagnostics.errors import HostUnreachable
@@ -34,6 +38,13 @@ MAX_STARTUPS = 8
 STARTUP_SECONDS = 3.0
 """How long a login counts against `MAX_STARTUPS`. By then, it is waiting for a dead host behind the first hop."""
 
+# The ssh that connects through a jump host has no socket, and names its peer as UNKNOWN.
+_CLOSED_BY_JUMP_HOST = re.compile(
+    r"^(?P<before_banner>kex_exchange_identification: .*\n)?"
+    r"(?P<line>Connection (?:closed|reset) by (?!UNKNOWN)\S+ port \d+)\r?$",
+    re.MULTILINE,
+)
+
 T = TypeVar("T")
 
 
@@ -47,6 +58,20 @@ class DroppedBeforeBanner(ConnectionError):  # noqa: N818  # named like HostUnre
         )
 
 
+class ClosedByJumpHost(PermissionError):  # noqa: N818  # named like HostUnreachable
+    """A jump host closed the connection, and may have done so to refuse the login."""
+
+
+def closed_on_route(output: str) -> DroppedBeforeBanner | ClosedByJumpHost | None:
+    """Return how a jump host closed the connection, if it did. `output` is from the ssh that logs in there."""
+    match = _CLOSED_BY_JUMP_HOST.search(output)
+    if match is None:
+        return None
+    if match["before_banner"]:
+        return DroppedBeforeBanner()
+    return ClosedByJumpHost(f"{match['line']}; its log may say why, for example that the account has expired")
+
+
 class LoginQueues:
     """One worker's login queues, one for each first hop. `shared` connects them with those of the other workers."""
 
@@ -54,6 +79,7 @@ class LoginQueues:
         self._shared = shared or SharedState()
         self._pauses = pauses
         self._queues: dict[Hashable, _LoginQueue] = {}
+        self._passed: set[Hashable] = set()  # the servers that have let a login through
 
     async def enter(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         """Call `login` and return its result. If the server drops the connection, retry a few times before giving up.
@@ -61,21 +87,29 @@ class LoginQueues:
         `server` is a key from `first_hop`. If logins to that server are queued, this login holds up the others for at
         most `seconds`.
         """
+        may_be_refused = False
         for pause in self._pauses:
             try:
                 return await self._login_once(server, login, seconds)
             except HostUnreachable as error:
-                if not isinstance(error.__cause__, DroppedBeforeBanner):
+                if not isinstance(error.__cause__, (DroppedBeforeBanner, ClosedByJumpHost)):
                     raise
+                if isinstance(error.__cause__, ClosedByJumpHost) and server not in self._passed:
+                    if may_be_refused:
+                        raise
+                    may_be_refused = True
             if server not in self._queues or self._queues[server].stalled:
                 self._queues[server] = _LoginQueue()
-            await asyncio.sleep(pause * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
+            delay = max(self._pauses) if may_be_refused else pause  # gives the other logins time to get through
+            await asyncio.sleep(delay * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
         return await self._login_once(server, login, seconds)
 
     async def _login_once(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         async def counted_login() -> T:
             async with self._shared.slot(server, MAX_STARTUPS, STARTUP_SECONDS):
-                return await login()
+                result = await login()
+            self._passed.add(server)
+            return result
 
         queue = self._queues.get(server)
         return await (counted_login() if queue is None else queue.run(counted_login, seconds))

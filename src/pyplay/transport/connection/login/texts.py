@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Awaitable, Callable
 
 AskPassphrase = Callable[[str, int], Awaitable[str | None]]
@@ -17,13 +16,3 @@ TOO_MANY_FAILURES = "Too many authentication failures"
 """The server's message when more keys were offered than MaxAuthTries allows."""
 
 FEWER_KEYS_HINT = "select the right key with ansible_ssh_private_key_file, or offer fewer keys with IdentitiesOnly=yes"
-
-_CLOSED_BY_SERVER = re.compile(r"^Connection (?:closed|reset) by (?!UNKNOWN)\S+ port \d+\r?$", re.MULTILINE)
-
-
-def was_dropped_on_route(output: str) -> bool:
-    """Whether `output`, of the ssh that connects to a jump host, says that the jump host dropped the connection.
-
-    The ssh that connects through it has no socket, and names its peer as UNKNOWN.
-    """
-    return bool(_CLOSED_BY_SERVER.search(output))

@@ -12,13 +12,8 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer, UntrustedHost
 from pyplay.transport.connection.login.certificates import read_blobs, validity_notes
 from pyplay.transport.connection.login.host_key_texts import changed_key_message, unknown_key_message
-from pyplay.transport.connection.login.texts import (
-    DEFAULT_IDENTITIES,
-    DENIED,
-    FEWER_KEYS_HINT,
-    TOO_MANY_FAILURES,
-    was_dropped_on_route,
-)
+from pyplay.transport.connection.login.queues import closed_on_route
+from pyplay.transport.connection.login.texts import DEFAULT_IDENTITIES, DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -43,13 +38,13 @@ class LoginFailure:
     """Why a login failed.
 
     `transient` is whether trying again may help. `before_banner` is whether the server closed the connection before it
-    sent its banner, and `dropped_on_route` whether a jump host did that. `kind` is the error to raise.
+    sent its banner, and `on_route` is set if a jump host closed it. `kind` is the error to raise.
     """
 
     reason: str
     transient: bool = False
     before_banner: bool = False
-    dropped_on_route: bool = False
+    on_route: OSError | None = None
     kind: type[HostUnreachable] = HostUnreachable
 
 
@@ -123,7 +118,7 @@ def _explain_dropped(match: re.Match[str], _: PromptAnswerer) -> LoginFailure:
         match[0].strip(),
         transient=True,
         before_banner=before_banner,
-        dropped_on_route=was_dropped_on_route(match.string),
+        on_route=closed_on_route(match.string),
         kind=kind,
     )
 

@@ -208,18 +208,22 @@ class OpensshConnection:
     async def _log_in(self, command: str, *, pty: bool) -> OpensshProcess | LoginFailure:
         """Try to log in once, and return the running program or the reason for the failure.
 
-        If the server dropped the connection before its banner, this raises HostUnreachable instead, with
-        DroppedBeforeBanner as its cause. The login queue then retries.
+        If the first hop may have dropped the connection because it is busy, this raises HostUnreachable instead. The
+        login queue decides by its cause whether to retry.
         """
         async with self._transport.slots:
             login = _Login(self._options, self._plan, self._transport, self._lost)
             outcome = await login.run(command, self._fingerprints, pty=pty)
         target = self._plan.target
-        is_direct = not (target.jumps or target.proxy_command)
-        if isinstance(outcome, LoginFailure) and (outcome.before_banner if is_direct else outcome.dropped_on_route):
+        if not isinstance(outcome, LoginFailure):
+            return outcome
+        if target.jumps or target.proxy_command:
+            if cause := outcome.on_route:
+                kind = NoAnswer if isinstance(cause, DroppedBeforeBanner) else HostUnreachable
+                raise self._unreachable(f"jump host: {cause}", kind) from cause
+        elif outcome.before_banner:
             cause = DroppedBeforeBanner()
-            place = f"port {target.port}" if is_direct else "jump host"
-            raise self._unreachable(f"{place}: {cause}", NoAnswer) from cause
+            raise self._unreachable(f"port {target.port}: {cause}", NoAnswer) from cause
         return outcome
 
     @property

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import asyncssh
 
 from pyplay.transport.connection.login.certificates import validity_notes
-from pyplay.transport.connection.login.queues import DroppedBeforeBanner
+from pyplay.transport.connection.login.queues import ClosedByJumpHost, DroppedBeforeBanner
 from pyplay.transport.connection.login.texts import DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
 from pyplay.transport.connection.ssh.time_limits import SlowLogin
 
@@ -38,7 +38,7 @@ def explain_login(error: Exception, target: SshTarget, offered: OfferedKeys, opt
         tried = [*offered.tried, *(["the password"] if options.password else [])]
         refusal = f"login as {target.user} was refused (tried: {', '.join(tried) or 'no key, no password'})"
         return f"{DENIED}: {refusal}{validity_notes(key.public_data for key in offered.keys)}"
-    if isinstance(error, DroppedBeforeBanner):
+    if isinstance(error, (DroppedBeforeBanner, ClosedByJumpHost)):
         return f"jump host: {error}" if target.proxy_command else f"port {target.port}: {error}"
     if isinstance(error, asyncssh.DisconnectError) and TOO_MANY_FAILURES in error.reason:
         return f"port {target.port}: {error.reason} (offered: {', '.join(offered.tried)}); {FEWER_KEYS_HINT}"

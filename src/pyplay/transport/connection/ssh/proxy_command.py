@@ -12,8 +12,8 @@ import tempfile
 from contextlib import ExitStack, contextmanager, suppress
 from typing import IO, TYPE_CHECKING
 
-from pyplay.transport.connection.login.queues import DroppedBeforeBanner
-from pyplay.transport.connection.login.texts import was_dropped_on_route
+from pyplay.transport.connection.login.queues import closed_on_route
+from pyplay.transport.connection.login.texts import DENIED
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -42,16 +42,17 @@ def error_file(command: str | None) -> Generator[IO[bytes] | None]:
         yield file
 
 
-def closed_error(errors: IO[bytes] | None) -> ConnectionError | None:
+def closed_error(errors: IO[bytes] | None) -> OSError | None:
     """Return why the proxy that has written `errors` has closed the connection, or None if it has not said."""
     if errors is None:
         return None
     start = max(0, os.fstat(errors.fileno()).st_size - _MAX_ERROR_BYTES)
     output = os.pread(errors.fileno(), _MAX_ERROR_BYTES, start).decode("utf-8", "replace")
-    if was_dropped_on_route(output):
-        return DroppedBeforeBanner()
+    if closed := closed_on_route(output):
+        return closed
     lines = [line.strip() for line in output.splitlines() if line.strip()]
-    return ConnectionError(f"the ProxyCommand has failed: {'; '.join(lines[-2:])}") if lines else None
+    kind = PermissionError if DENIED in output else ConnectionError
+    return kind(f"the ProxyCommand has failed: {'; '.join(lines[-2:])}") if lines else None
 
 
 class ProxyCommands:

@@ -384,7 +384,8 @@ def _login_error(
         return NeedsSsh(f"the built-in client cannot accept the host's certificate: {error.reason}")
     if client and client.key_error:
         return UntrustedHost(options.host, target.address, str(client.key_error))
-    kind = HostUnreachable if client and client.keys_exchanged else NoAnswer
+    has_answered = client is not None and (client.keys_exchanged or isinstance(error, PermissionError))
+    kind = HostUnreachable if has_answered else NoAnswer
     return kind(options.host, target.address, explain_login(error, target, offered, options))
 
 
@@ -393,7 +394,7 @@ def _is_transient(error: BaseException | None) -> bool:
     if isinstance(error, asyncssh.DisconnectError):
         is_refusal = isinstance(error, (asyncssh.PermissionDenied, asyncssh.HostKeyNotVerifiable))
         return not is_refusal and TOO_MANY_FAILURES not in error.reason
-    return isinstance(error, OSError)
+    return isinstance(error, OSError) and not isinstance(error, PermissionError)
 
 
 def _is_rejection_of_only_key(error: Exception, offered: OfferedKeys) -> bool:
