@@ -165,6 +165,7 @@ class OldValues:
             answer = _answer_about_type(kind, short_name, subject)
             if answer is not None:
                 return answer
+            options = _old_options(short_name, options)
             result = call(*args, **options)
             if short_name in _NUMERIC and is_failed(result):
                 numbers = self.numbers(*args)
@@ -211,6 +212,15 @@ class OldValues:
         if all(new is old for new, old in zip(converted, operands, strict=True)):
             return None
         return converted
+
+
+def _old_options(name: str, options: dict[str, Any]) -> dict[str, Any]:
+    """Return the options with which the filter `name` leaves vaulted values encrypted where 2.16 did."""
+    if name in ("to_yaml", "to_nice_yaml"):
+        return {"vault_behavior": "keep_encrypted", **options}
+    if name in ("to_json", "to_nice_json") and options.get("vault_to_text") is False:
+        return {"profile": "inventory_legacy", **options}
+    return options
 
 
 def _old_subject(kind: str, name: str, subject: Any) -> Any:

@@ -19,7 +19,10 @@ if TYPE_CHECKING:
 
 
 class DecryptedText(MarkedText):
-    """A decrypted inline value. It acts as a plain string, but keeps its ciphertext in `ciphertext` for `to_yaml`."""
+    """A decrypted inline value. It acts as a plain string, but keeps its ciphertext in `ciphertext` for `to_yaml`.
+
+    The filter `vault` makes a *wrapped* value, whose text is the ciphertext too.
+    """
 
     __slots__ = ("ciphertext",)
     ciphertext: VaultText
@@ -29,6 +32,11 @@ class DecryptedText(MarkedText):
         self = super().__new__(cls, text)
         self.ciphertext = ciphertext
         return self
+
+    @property
+    def is_wrapped(self) -> bool:
+        """Whether the value comes from `vault(wrap_object=true)`, and so is meant to be written encrypted."""
+        return str.__eq__(self, self.ciphertext)
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Keep the ciphertext when pickled, so that a value stored by `set_fact` is still `vault_encrypted`."""

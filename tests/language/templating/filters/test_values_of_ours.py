@@ -77,8 +77,9 @@ def test_vault_round_trip() -> None:
     assert type(opened) is str  # data: no template, whatever it looks like
     assert list(owner.secrets) == ["hidden"]
     wrapped = vault(SimpleNamespace(), "hidden", "pw", wrap_object=True)
-    assert isinstance(wrapped, VaultText)
-    assert wrapped.reveal() == "hidden"
+    assert vault_encrypted(wrapped)
+    assert wrapped == str.__str__(wrapped.ciphertext)
+    assert wrapped.ciphertext.reveal() == "hidden"
     assert unvault(None, wrapped, "pw") == "hidden"
 
 

@@ -30,6 +30,7 @@ from pyplay.language.templating.filters.plain import (
 )
 from pyplay.language.templating.filters.yaml_dump import Dumper
 from pyplay.language.templating.identity import with_shared_containers
+from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -74,14 +75,17 @@ def to_json(
 ) -> str:
     """Return a value as JSON, on one line unless `indent` is given. The options are those of Python's json module.
 
-    `profile`, `vault_to_text` and `preprocess_unsafe` are accepted but have no effect: vaulted values are always
-    written decrypted, and nothing is marked as unsafe. Extra positional arguments are ignored, as in ansible-core.
+    Vaulted values are written decrypted, unless `profile` is `inventory_legacy`, which writes
+    `{"__ansible_vault": ciphertext}`. Under `compat = 2.16`, so does `vault_to_text=false`. Nothing is marked as
+    unsafe, so `preprocess_unsafe` has no effect. Extra positional arguments are ignored, as in ansible-core.
     """
     del vault_to_text, preprocess_unsafe
     if profile and profile not in (*_LEGACY_PROFILES, _TAGLESS, *_INTERNAL_PROFILES):
         raise FilterError(
             f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_LEGACY_PROFILES, _TAGLESS))}"
         )
+    if profile == "inventory_legacy":
+        value = _with_ciphertexts(value)
     encoder = json.JSONEncoder(
         indent=indent or None,
         sort_keys=bool(sort_keys),
@@ -102,6 +106,19 @@ def to_json(
             return encoder.encode(_with_text_keys(value))
     except (TypeError, ValueError, RecursionError) as error:
         raise FilterError(f"{error}") from error
+
+
+def _with_ciphertexts(value: Any) -> Any:
+    """Return `value` with each vaulted value in the form that `ansible-inventory` writes."""
+    if isinstance(value, Undecryptable):
+        return {"__ansible_vault": str.__str__(value.text)}
+    if isinstance(value, DecryptedText):
+        return {"__ansible_vault": str.__str__(value.ciphertext)}
+    if is_mapping(value):
+        return {key: _with_ciphertexts(item) for key, item in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_with_ciphertexts(item) for item in value]  # type: ignore[misc]
+    return value
 
 
 def _with_text_keys(value: Any) -> Any:
@@ -195,7 +212,7 @@ def to_yaml(
     indent: int | None = None,
     sort_keys: Any = True,
     default_flow_style: Any = None,
-    vault_behavior: str | None = "decrypt",
+    vault_behavior: str | None = None,
     **options: Any,
 ) -> str:
     """Return a value as YAML, with the innermost collections in flow style.
@@ -204,7 +221,9 @@ def to_yaml(
     version, tags. `encoding` and positional arguments are ignored, as in ansible-core.
 
     `vault_behavior` says how vaulted values are written. `decrypt` writes the plain text, `redact` writes `<redacted>`,
-    and `fail` raises an error. `keep_encrypted` writes inline vault values encrypted, with the tag `!vault`.
+    and `fail` raises an error. `keep_encrypted` writes inline vault values encrypted, with the tag `!vault`. The
+    default is `decrypt`, except for a result of `vault(wrap_object=true)`, and under `compat = 2.16`. A value that
+    cannot be decrypted is always written encrypted.
     """
     unknown = options.keys() - _YAML_OPTIONS
     if unknown:
@@ -247,7 +266,9 @@ def to_nice_yaml(value: Any, indent: int = 4, default_flow_style: Any = False, *
 @pure
 @pass_environment
 def from_yaml(environment: Any, value: Any) -> Any:
-    """Parse a YAML string. Other values are returned unchanged, which is deprecated."""
+    """Parse a YAML string. Other values are returned unchanged, which is deprecated except for None."""
+    if value is None:
+        return None
     if not isinstance(value, (str, bytes)):
         note_deprecated(environment, "from-yaml-object", kind=type_name(value))
         return value

@@ -12,7 +12,7 @@ from pyplay.language.templating.effects import Reads, effects, pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import raise_undefined, type_name
 from pyplay.language.templating.marks import lazy
-from pyplay.language.templating.vault_values import Undecryptable
+from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
 from pyplay.remote.module_utils.no_log import texts_in
 
 _LABEL = "filter_default"
@@ -32,7 +32,7 @@ def vault(  # noqa: PLR0917  # Ansible's parameters
     """Return a text encrypted with the password `secret`, as Ansible Vault text.
 
     A `salt` makes the result the same every time. `vault_id` is the label in the header. If `wrap_object` is true, the
-    result is a vaulted value instead of text, which to_yaml can write as `!vault`.
+    result is the same text, but to_yaml and to_nice_yaml write it with the tag `!vault`.
 
     The text and the password are masked in all output from then on.
     """
@@ -40,14 +40,16 @@ def vault(  # noqa: PLR0917  # Ansible's parameters
         raise FilterError(f"needs a string, not {type_name(value)}", help="value | to_json | vault(…)")
     password = _password(secret)
     _keep_secret(environment, value, secret)
-    label = str(_label(environment, vault_id, vaultid))
+    label = str(_label(environment, vault_id, vaultid) or "default")
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     text = encrypt(
         data,
         VaultSecret(label, password),
         salt=str(salt).encode() if salt else inputs.random_source("salt").randbytes(32),
     )
-    return VaultText(text, None, VaultSecrets((VaultSecret(label, password),))) if wrap_object else text
+    if not wrap_object:
+        return text
+    return DecryptedText(text, VaultText(text, None, VaultSecrets((VaultSecret(label, password),))))
 
 
 @pure

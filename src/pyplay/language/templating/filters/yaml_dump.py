@@ -17,7 +17,7 @@ from pyplay.language.templating.filters.plain import (
     short_repr,
     type_name,
 )
-from pyplay.language.templating.vault_values import DecryptedText
+from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -29,9 +29,9 @@ VAULT_BEHAVIORS = ("decrypt", "redact", "keep_encrypted", "fail")
 
 
 class Dumper(_Base):  # uses libyaml if it is available
-    """Writes data as YAML; vaulted values are decrypted."""
+    """Writes data as YAML. Unless `vaults` says otherwise, vaulted values are decrypted, but wrapped ones are not."""
 
-    vaults = "decrypt"
+    vaults: str | None = None
 
     @staticmethod
     @cache
@@ -40,8 +40,7 @@ class Dumper(_Base):  # uses libyaml if it is available
 
         Raises FilterError for an unknown behavior.
         """
-        behavior = behavior or VAULT_BEHAVIORS[0]
-        if behavior not in VAULT_BEHAVIORS:
+        if behavior and behavior not in VAULT_BEHAVIORS:
             choices = ", ".join(VAULT_BEHAVIORS)
             raise FilterError(f"vault_behavior must be one of {choices}, not {behavior!r}")
         return type("Dumper", (Dumper,), {"vaults": behavior})
@@ -59,13 +58,23 @@ def _represent_secret(dumper: Any, value: Secret) -> Any:
     return dumper.represent_str("<redacted>" if dumper.vaults == "redact" else str(value))
 
 
+def _represent_ciphertext(dumper: Any, value: VaultText) -> Any:
+    return dumper.represent_scalar("!vault", str.__str__(value), style="|")
+
+
+def _represent_undecryptable(dumper: Any, value: Undecryptable) -> Any:
+    return _represent_ciphertext(dumper, value.text)
+
+
 def _represent_encrypted(dumper: Any, value: VaultText) -> Any:
     if dumper.vaults == "keep_encrypted":
-        return dumper.represent_scalar("!vault", str.__str__(value), style="|")
+        return _represent_ciphertext(dumper, value)
     return _represent_secret(dumper, value.reveal())
 
 
 def _represent_decrypted(dumper: Any, value: DecryptedText) -> Any:
+    if value.is_wrapped and not dumper.vaults:
+        return _represent_ciphertext(dumper, value.ciphertext)
     return _represent_encrypted(dumper, value.ciphertext)
 
 
@@ -93,6 +102,7 @@ def _represent_other(dumper: Any, value: Any) -> Any:
 
 for _kind, _representer in (
     (DecryptedText, _represent_decrypted),
+    (Undecryptable, _represent_undecryptable),
     (VaultText, _represent_encrypted),
     (Secret, _represent_secret),
     (str, _represent_text),
