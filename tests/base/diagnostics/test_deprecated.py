@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import json
 import os
 import re
 import sys
@@ -23,7 +24,7 @@ from pyplay.base.diagnostics.deprecated import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
     from pathlib import Path
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
@@ -232,3 +233,40 @@ def test_a_deprecated_fact_warns_once_and_a_variable_of_the_same_name_never(tmp_
 def test_a_row_needs_its_placeholders_filled() -> None:
     with pytest.raises(KeyError):
         deprecated("action-mapping", {})
+
+
+# A deprecated expression, and the one that its warning recommends.
+REPLACED_EXPRESSIONS = [
+    ("play_hosts", "ansible_play_batch"),
+    ("vars['one']", "lookup('vars', 'one')"),
+    ("vars | select('match', 'on.$') | list", "query('varnames', '^on.$')"),
+    ("ansible_system", "ansible_facts['system']"),
+    ("ordered", "{'b': 1, 'a': 2}"),
+    ("pairs | map('list') | list", "[['a', 1], ['a', 2]]"),
+    ("[1] | from_yaml", "[1]"),
+    ("lookup('first_found', 'a;t.j2')", "lookup('first_found', ['a', 't.j2'])"),
+    ("lookup('template', 't.j2', convert_data=true)", "lookup('template', 't.j2')"),
+]
+
+
+@pytest.mark.long
+def test_a_recommended_expression_gives_the_same_value_without_a_warning(tmp_path: Path) -> None:
+    def play(variables: str, expressions: Iterable[str]) -> str:
+        tasks = json.dumps([{"assert": {"that": expression}} for expression in expressions])
+        site = f"- {{hosts: localhost, gather_subset: min, vars: {{one: [1], {variables}}}, tasks: {tasks}}}"
+        return run([*OURS["playbook"], "site.yml"], tmp_path, {"site.yml": site, "t.j2": "[1]"})
+
+    play(
+        "ordered: !!omap [b: 1, a: 2], pairs: !!pairs [a: 1, a: 2]",
+        (f"({old}) == ({new})" for old, new in REPLACED_EXPRESSIONS),
+    )
+    recommended = [*(new for _, new in REPLACED_EXPRESSIONS), "none | from_yaml"]
+    assert HEAD.search(play("", (f"({new}) is defined" for new in recommended))) is None
+
+
+@pytest.mark.long
+def test_the_settings_that_replace_an_option_write_the_same_file(tmp_path: Path) -> None:
+    ping = [*OURS["adhoc"], "localhost", "-m", "ping"]
+    run([*ping, "-t", "by-option"], tmp_path, {})
+    run(ping, tmp_path, {}, **dict(re.findall(r"(\w+)=(\w+)", ADHOC_OPTIONS["-t"])))
+    assert (tmp_path / "DIRECTORY/localhost").read_text() == (tmp_path / "by-option/localhost").read_text()

@@ -25,7 +25,7 @@ SPELLINGS: Mapping[str, tuple[str, str]] = {
     "play-hosts": ("the variable 'play_hosts' is deprecated", "write ansible_play_batch"),
     "vars-dictionary": (
         "the variable 'vars' is deprecated",
-        "write lookup('vars', name), or lookup('varnames', pattern)",
+        "write lookup('vars', name), or query('varnames', pattern)",
     ),
     "injected-fact": (
         "using the fact '{name}' as a top-level variable is deprecated",
@@ -111,7 +111,7 @@ ONCE_PER_LOCATION = frozenset({"bool-coercion", "first-found-split", "from-yaml-
 YAML_TAGS: Mapping[str, str] = {
     "!vault-encrypted": "!vault",
     "!!omap": "a plain mapping, which keeps the order of its keys",
-    "!!pairs": "a list of mappings",
+    "!!pairs": "a list of [key, value] lists",
 }
 """Deprecated tags, and what to write instead."""
 
@@ -130,7 +130,7 @@ OPTIONS: Mapping[str, str] = {"--inventory-file": "-i or --inventory"}
 
 ADHOC_OPTIONS: Mapping[str, str] = {
     "-o": "ANSIBLE_STDOUT_CALLBACK=oneline with ANSIBLE_LOAD_CALLBACK_PLUGINS=1",
-    "-t": "ANSIBLE_CALLBACKS_ENABLED=tree and ANSIBLE_CALLBACK_TREE_DIR",
+    "-t": "ANSIBLE_CALLBACKS_ENABLED=tree with ANSIBLE_LOAD_CALLBACK_PLUGINS=1 and ANSIBLE_CALLBACK_TREE_DIR=DIRECTORY",
 }
 """Options that are deprecated only for ad-hoc commands, and what to use instead."""
 
@@ -173,7 +173,11 @@ SETTINGS: Mapping[str, OldSetting] = {
         ("libvirt_lxc_noseclabel",),
         "selinux",
     ),
-    "DEFAULT_MANAGED_STR": OldSetting("set the variable ansible_managed", keys=("ansible_managed",)),
+    "DEFAULT_MANAGED_STR": OldSetting(
+        "set the variable ansible_managed; there, {file} is {{ template_path }}, {host} is {{ template_host }}, "
+        "{uid} is {{ template_uid }}, and a date needs template_mtime.strftime()",
+        keys=("ansible_managed",),
+    ),
     "DEFAULT_NULL_REPRESENTATION": OldSetting(env=("ANSIBLE_NULL_REPRESENTATION",), keys=("null_representation",)),
     "DEFAULT_UNDEFINED_VAR_BEHAVIOR": OldSetting(
         "remove it: an undefined variable is always an error",
