@@ -276,6 +276,7 @@ class KeptDeltas:
 
     deltas: list[tuple[str, str, Any]] = field(default_factory=list)
     known_facts: dict[str, dict[str, Any]] = field(default_factory=dict)
+    snapshot: dict[str, Any] = field(default_factory=dict)
 
     def apply(self, delta: Any) -> None:
         self.deltas.append((delta.host, delta.layer, delta.values))
@@ -320,6 +321,8 @@ class ScriptedLoader:
     def read_file(self, path: str) -> Any:
         self.loads.append(path)
         return self.values[path.rpartition("/")[2]]
+
+    read_vars_file = read_file
 
     @property
     def tasks(self) -> dict[int, Task]:
@@ -373,6 +376,7 @@ class Stage:
     def context(self, script: Script | None = None) -> RunContext:
         if script is not None:
             self.pool.script = script
+        self.deltas.snapshot = {f"{self.tmp}/{name}": None for name in ("group_vars", "host_vars")}  # both are missing
         recorder = Recorder(self.deltas, self.deltas)  # type: ignore[arg-type]
         return RunContext(
             options=self.options,

@@ -116,3 +116,4 @@ class WorkerSetup:
         self.position = max(self.position, position)
         if self.log is not None:
             self.variables.store.advance(position)
+        self.variables.notice_changed_files()

@@ -32,7 +32,9 @@ def view_of(project: Project, *, export: bool) -> InventoryView:
         export=export or project.settings.inventory_export,
         hosts=hosts,
         playbook_vars=plugins.sources_for(project.inventory, [project.directory], files) if plugins else files,
-        inventory_vars=plugins.sources_for_inventory(project.inventory) if plugins else None,
+        inventory_vars=plugins.sources_for_inventory(project.inventory, project.inventory.vars_files)
+        if plugins
+        else None,
         extra_vars=project.extra_vars,
         with_facts=partial(_with_facts, project),
         hidden=_HIDDEN,

@@ -243,7 +243,11 @@ class Project:
     def _early_vars_sources(self, inventory: Inventory) -> Sequence[VarsSource]:
         """Return the sources of variables beside the inventory, without the vars plugins of roles yet to be read."""
         plugins = self._start_vars_plugins()
-        return inventory.vars_files if plugins is None else plugins.sources_for_inventory(inventory, all_stages=True)
+        return (
+            inventory.vars_files
+            if plugins is None
+            else plugins.sources_for_inventory(inventory, inventory.vars_files, all_stages=True)
+        )
 
     def _with_plugin_variables(self, inventory: Inventory) -> Inventory:
         self.secrets.public_names.add((*inventory.hosts, *inventory.groups))

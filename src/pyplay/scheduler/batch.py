@@ -14,6 +14,7 @@ from pyplay.language.playbook.tags import matches
 from pyplay.language.playbook.walk import WithEndsOfRoles, tasks_of
 from pyplay.scheduler.failed_hosts import without
 from pyplay.scheduler.hidden_values import BlockSecrecy
+from pyplay.scheduler.inventory_files import read_new_files
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.render import Renderer
 from pyplay.scheduler.rollout import Rollout
@@ -62,6 +63,7 @@ class Batch:
         self.aborted = False  # set when max_fail_percentage is exceeded; the whole run stops
         self.play_hosts = tuple(play_hosts)  # the play's hosts across all batches; empty means just this batch
         self.vars_files = vars_files
+        self._read_at_version: dict[str, int] = {}  # by host, the inventory's version at its last `extend_snapshot`
         self.rollout = rollout or Rollout()
         self._published_hosts: Sequence[str] | None = None
         # Hosts whose failure was not rescued. Some of them may still run an `always` section or handlers.
@@ -131,6 +133,20 @@ class Batch:
             self._unrescued.add(host)
         self._drop_failed((host,))
         return rescued
+
+    def read_variable_files(self, hosts: Sequence[str]) -> None:
+        """Before the next task of `hosts`, read the `vars_files` that have changed and the files of new groups."""
+        self.extend_snapshot(hosts)
+        for host in self.vars_files.refresh(hosts) if self.vars_files else ():
+            self.halt(host)
+
+    def extend_snapshot(self, hosts: Sequence[str]) -> None:
+        """Read the `group_vars` and `host_vars` of `hosts` that the run has not read yet, and keep them as they are."""
+        context = self.context
+        unread = [host for host in hosts if self._read_at_version.get(host) != context.inventory.version]
+        if unread and (files := read_new_files(context, self.play, unread)):
+            context.recorder.write("", "inventory", {"files": files})
+        self._read_at_version.update(dict.fromkeys(unread, context.inventory.version))
 
     def halt(self, host: str) -> None:
         """Fail `host` permanently: it cannot be rescued, and its error cannot be cleared."""

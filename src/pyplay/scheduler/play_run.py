@@ -15,6 +15,7 @@ from pyplay.base.source.text import origin_of
 from pyplay.language.inventory.patterns import select_names, split_pattern
 from pyplay.language.playbook.compile import compile_handlers, compile_play
 from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.vars_files import FileVars
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import is_template
 from pyplay.scheduler import gather
@@ -107,6 +108,8 @@ class PlayRun:
     def _run(self) -> bool:
         """Run the play, and return whether the run continues with the next play."""
         context = self.context
+        if isinstance(self.play.file_vars, FileVars):
+            self.play.file_vars.forget()  # an earlier play may have written them
         self.play = play = without_omitted(self.play, Renderer(context.variables, self.play))
         renderer = Renderer(context.variables, play)
         context.recorder.write("", "play_start", {})
@@ -146,6 +149,7 @@ class PlayRun:
                 continue
             if not context.may_leave(active_hosts):
                 return False
+            context.failed_hosts.failed.update(files.refresh(without(batch_hosts, context.failed_hosts.out_of_run)))
             active_hosts = without(batch_hosts, context.failed_hosts.out_of_run)
             context.reporter.play_started(replace(start_event, hosts=tuple(active_hosts)), play.id)
             if not active_hosts:
@@ -181,6 +185,7 @@ class PlayRun:
         """
         active_count = len(without(batch.hosts, self.context.failed_hosts.out_of_run))
         if self.start_at.seek(batch):
+            batch.extend_snapshot(batch.hosts)
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
             self._gather_first(batch, renderer)

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from pyplay.base.source.shapes import Variables
+    from pyplay.language.inventory.varfiles import Snapshot
     from pyplay.language.variables.fact_cache import BoundedCache
     from pyplay.language.variables.log import LogWriter
     from pyplay.language.variables.store import Store
@@ -49,6 +50,11 @@ class Recorder:
         """Record the same `values` for each of `hosts`."""
         for host in hosts:
             self.write(host, layer, values)
+
+    @property
+    def snapshot(self) -> Snapshot:
+        """The `group_vars` and `host_vars` that have been recorded. Do not change it."""
+        return self._store.snapshot
 
     def facts(self, host: str) -> Variables:
         """Return the facts of `host`."""

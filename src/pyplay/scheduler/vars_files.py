@@ -1,10 +1,11 @@
-"""Read a play's vars_files for every host at the start, and again when new facts select another file.
+"""Read a play's vars_files for every host at the start, and again when new facts select another file or one changes.
 
 See `language.playbook.vars_files` for the search order.
 """
 
 from __future__ import annotations
 
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -12,6 +13,7 @@ from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, Undefined
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs, read_log
 from pyplay.base.source.combining import add_vars
+from pyplay.base.source.paths import change_stamp
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import reserved_variables
 from pyplay.base.source.shapes import is_list, is_map
@@ -23,7 +25,7 @@ from pyplay.language.templating.syntax import is_template
 from pyplay.scheduler.outcome import author_failure
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.scheduler.context import RunContext
@@ -39,7 +41,9 @@ class VarsFiles:
         self._entries = [choices(entry) for entry in play.vars_files]
         self.varying = any(is_template(name) for choices in self._entries for name in choices)
         self._merging = context.settings.hash_behaviour == "merge"
-        self._paths_by_host: dict[str, tuple[str, ...]] = {}
+        self._values_by_host: dict[str, Mapping[str, Any]] = {}
+        self._stamps: dict[str, dict[str, object]] = {}  # by host, of each path that was searched
+        self._contents: dict[str, Any] = {}  # by path; `_merged` is made from these
         self._merged: dict[tuple[str, ...], dict[str, Any]] = {}
         self._undefined: dict[str, list[UndefinedError]] = {}  # by host: why entries are skipped
 
@@ -50,11 +54,12 @@ class VarsFiles:
         Returns the hosts that fail because their facts cause an error. Raises AuthorError for any other error.
         """
         failed: list[str] = []
+        stamp, load = cache(change_stamp), cache(self._load)  # most paths are the same for all hosts
         for host in list(hosts) if self.varying else [""]:
             try:
                 part = "vars_files", self._play.id, host
                 read_log.forget(part)
-                read_log.logged(part, self._read, host)
+                read_log.logged(part, self._read, host, stamp, load)
             except AuthorError as error:
                 if not host or self._needs_unknown_value(error) or not self._depend_on_data(host):
                     raise
@@ -63,6 +68,18 @@ class VarsFiles:
                 self._context.stats.failed(host)
                 failed.append(host)
         return failed
+
+    def refresh(self, hosts: Iterable[str]) -> list[str]:
+        """Call `read` for those `hosts` one of whose files may have been created, changed or deleted since."""
+        if not self._entries or self._context.options.planning:
+            return []
+        stamp = cache(change_stamp)
+        stale = [
+            host
+            for host in (hosts if self.varying else [""])
+            if any(stamp(path) != old for path, old in self._stamps.get(host, {}).items())
+        ]
+        return self.read(stale) if stale else []
 
     def refusal(self, task: Task, host: str) -> TaskResult | None:
         """Return the failure that ends the play for `host`, if it is about to run `task` without one of its files.
@@ -90,22 +107,33 @@ class VarsFiles:
 
         return find_causing_unknown(error) is not None
 
-    def _read(self, host: str) -> None:
+    def _read(self, host: str, stamp: Callable[[str], object], load: Callable[[str], None]) -> None:
         paths: tuple[str, ...] = ()
         self._undefined.pop(host, None)
+        self._stamps[host] = {}
         for names in self._entries:
-            path = self._path(names, host, paths)
+            path = self._path(names, host, paths, stamp)
             read_log.note(read_log.VARS_FILE, " or ".join(map(str, names)), path or "")
-            paths += (path,) if path else ()
-        if self._paths_by_host.get(host, ()) == paths:
+            if path:
+                load(path)
+                paths += (path,)
+        values, old_values = self._merged_values(paths), self._values_by_host.get(host)
+        if values is old_values or (old_values is None and not paths):
             return
-        values = self._merged_values(paths)
-        if host in self._paths_by_host:
+        if old_values is not None:
             self._context.recorder.write(host, "reset", {"vars_files": True})
-        self._paths_by_host[host] = paths
+        self._values_by_host[host] = values
         self._context.recorder.write(host, "vars_files", values)
 
-    def _path(self, choices: Sequence[Any], host: str, earlier: tuple[str, ...]) -> str | None:
+    def _load(self, path: str) -> None:
+        contents = self._context.loader.read_vars_file(path)
+        if self._contents.setdefault(path, contents) is not contents:
+            self._contents[path] = contents
+            self._merged = {paths: merged for paths, merged in self._merged.items() if path not in paths}
+
+    def _path(
+        self, choices: Sequence[Any], host: str, earlier: tuple[str, ...], stamp: Callable[[str], object]
+    ) -> str | None:
         """Return the first existing file among `choices`, or None. A name that is still undefined ends the search."""
         searched: list[str] = []
         for raw in choices:
@@ -119,13 +147,14 @@ class VarsFiles:
                 hint = "write alternatives as a list in the playbook, each with its own template"
                 raise PlaybookError.of("vars-file", "this entry of vars_files is not a file name", origin, help=hint)
             candidates = places(str(name), self._play.basedir)
+            self._stamps[host].update({path: stamp(path) for path in candidates})
             if existing := self._first_file(candidates, host):
                 return existing
             if directory := next(filter(inputs.is_dir, candidates), None):
                 hint = "name a file, or read the directory with include_vars"
                 raise PlaybookError.of("vars-file", f"the vars file {directory} is a directory", origin, help=hint)
             searched += dict.fromkeys(candidates)
-        if choices:
+        if choices and self._contents.keys().isdisjoint(searched):  # a play may delete its own file
             origin = origin_of(choices[0]) or self._play.origin
             message, help_ = f"vars file not found: {choices[0]}", "searched " + ", ".join(searched)
             warning = Diagnostic("missing-file", message, origin, help=help_, severity=Severity.WARNING)
@@ -138,7 +167,7 @@ class VarsFiles:
         def find() -> str | None:
             return next(filter(inputs.is_file, candidates), None)
 
-        if host in self._paths_by_host or not self._context.options.planning:
+        if host in self._values_by_host or not self._context.options.planning:
             return find()
         reader = self._context.variables.templar(None, self._play, None).environment.reader
         return reader(Call("keyword", "vars_files", Effects(Reads.SOURCES), (candidates, None)), find)
@@ -156,7 +185,7 @@ class VarsFiles:
         return merged
 
     def _read_mapping(self, path: str) -> Mapping[str, Any]:
-        value = self._context.read_file(path)
+        value = self._contents[path]
         parts: Sequence[Any] = value if is_list(value) else [value]
         variables = SourceMap()
         for part in parts:  # a list of mappings is merged, later ones winning (observed with ansible-core 2.21)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import stat
+import time
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -15,6 +16,18 @@ if TYPE_CHECKING:
 
 LEDGER_PATH = ".pyplay/ledger.db"
 """Where a project keeps its ledger, unless a setting names another place."""
+_TIMESTAMP_RESOLUTION_NS = 2_000_000_000  # of the coarsest file systems
+
+
+def change_stamp(path: str) -> object:
+    """Return a value that equals an earlier one only if the file or directory at `path` has not changed since."""
+    try:
+        status = os.stat(path)  # noqa: PTH116  # pathlib is slow to import
+    except (OSError, ValueError):
+        return None
+    if abs(time.time_ns() - status.st_ctime_ns) < _TIMESTAMP_RESOLUTION_NS:
+        return object()  # another write could get the same time
+    return status.st_ino, status.st_size, status.st_ctime_ns
 
 
 def directories_with_ledger(start: str = ".") -> list[str]:

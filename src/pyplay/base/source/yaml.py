@@ -65,15 +65,16 @@ def load_file(
     duplicates: Duplicates = "warn",
     scorer: NodeScorer | None = None,
     as_text: TextRule | None = None,
+    data: bytes | None = None,
 ) -> Any:
     """Return the single document in the YAML or JSON file at `path`, or None if the file is empty.
 
     An encrypted file is decrypted with `vault`, and all its strings become `Secret`. After a syntax error, `scorer`
-    helps to choose the fix to suggest (see `yaml_fixes`). For `as_text`, see `load_text`.
-    Raises PlaybookError if the file cannot be read, decrypted or parsed.
+    helps to choose the fix to suggest (see `yaml_fixes`). For `as_text`, see `load_text`. `data` is the file's
+    content, if the caller has read it. Raises PlaybookError if the file cannot be read, decrypted or parsed.
     """
     name = str(path)
-    text, secret = read_text(path if isinstance(path, str) else name, vault=vault)
+    text, secret = read_text(path if isinstance(path, str) else name, vault=vault, data=data)
     return load_text(
         text,
         name,
@@ -86,10 +87,11 @@ def load_file(
     )
 
 
-def read_text(path: str, *, vault: VaultSecrets | None = None) -> tuple[str, bool]:
+def read_text(path: str, *, vault: VaultSecrets | None = None, data: bytes | None = None) -> tuple[str, bool]:
     """Return the text of the file at `path` (see `decoding`) and whether it was encrypted. Raises PlaybookError."""
     with limits.naming_file(path):
-        data = decoding.read_bytes(path)
+        if data is None:
+            data = decoding.read_bytes(path)
         secret = is_vault_text(data)
         if secret:
             data = VaultText(vault_text_of(data), Origin(path, 1, 1), vault).reveal_bytes()

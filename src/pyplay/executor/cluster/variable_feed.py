@@ -178,6 +178,7 @@ def _membership(change: Variables) -> Variables:
     return {
         kind: without_variables(details) if kind == "refresh" else {**details, "vars": {}}
         for kind, details in change.items()
+        if kind != "files"
     }
 
 

@@ -3,45 +3,54 @@
 The variables of a group or host are in a file of that name, with a YAML extension or none. Alternatively, they are in a
 directory of that name, whose files are read in sorted order.
 
-Source: Ansible user guide, "Organizing host and group variables".
+A run keeps the files of a host and its groups as they are when the host gets its first task. The controller reads them
+at that point, and gives the workers this *snapshot*. So all workers see the same values, even if a task edits a file.
+
+Source: Ansible user guide, "Organizing host and group variables", and the observed behaviour of ansible-core 2.22.
 """
 
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.base.source import inputs
+from pyplay.base.source import decoding, inputs
 from pyplay.base.source.combining import add_vars
-from pyplay.base.source.paths import suffix
+from pyplay.base.source.paths import change_stamp, suffix
 from pyplay.base.source.reserved import reserved_variables
 from pyplay.base.source.text import SourceMap, origin_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterable
 
     from pyplay.base.source.vault import VaultSecrets
 
 VarsDirName = Literal["group_vars", "host_vars"]
+Contents = dict[str, bytes]
+"""The content of each file of one group or host, by path."""
+Snapshot = dict[str, dict[str, Contents] | None]
+"""By `group_vars` or `host_vars` directory, the files of each name. None stands for a directory that is missing."""
 EXTENSIONS = (".yml", ".yaml", ".json")
 
 
 def load_vars_file(
     path: str,
+    content: bytes,
     *,
     vault: VaultSecrets | None = None,
     on_warning: Callable[[Diagnostic], None] | None = None,
     duplicates: Any = "warn",
 ) -> SourceMap:
-    """Return the variables in the file at `path`. Raises PlaybookError if it cannot be read or holds no mapping.
+    """Return the variables in `content`, the file at `path`. Raises PlaybookError if it holds no valid mapping.
 
     `duplicates` is the `duplicate_dict_key` policy for repeated keys.
     """
     from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers need it only for such files
 
-    data = load_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
+    data = load_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates, data=content)
     if not data:
         return SourceMap((), Origin(path))
     if not isinstance(data, SourceMap):
@@ -113,9 +122,9 @@ def _check_case(path: str, extensions: tuple[str, ...], on_warning: Callable[[Di
 
 
 class VarsFiles:
-    """The `group_vars` and `host_vars` of one directory. Each file is read once, when it is first needed.
+    """The `group_vars` and `host_vars` of one directory. Files are read when needed, unless `snapshot` has them.
 
-    The two directories are listed once, so that thousands of hosts without a file need no further disk access.
+    The two directories are listed, so that thousands of hosts without a file need no further disk access.
     """
 
     def __init__(
@@ -127,11 +136,14 @@ class VarsFiles:
         on_warning: Callable[[Diagnostic], None] | None = None,
         duplicates: Any = "warn",
         merging: bool = False,
+        snapshot: Snapshot | None = None,
     ) -> None:
+        self._snapshot: Snapshot = {} if snapshot is None else snapshot
         self.basedir, self.duplicates, self.merging = basedir, duplicates, merging
         self.vault, self.extensions, self.on_warning = vault, extensions, on_warning
-        self._files: dict[str, SourceMap] = {}
+        self._files: dict[tuple[str, bytes], SourceMap] = {}  # by path and content
         self._names: dict[VarsDirName, frozenset[str]] = {}
+        self._stamps: dict[str, object] = {}  # of what was read from disk, by path
         self._values: dict[tuple[VarsDirName, str], SourceMap | None] = {}
 
     def __getstate__(self) -> dict[str, object]:
@@ -150,22 +162,56 @@ class VarsFiles:
         """Return the variables of the host `name`, or None if there are none. Raises PlaybookError."""
         return self._get("host_vars", name)
 
+    def forget(self) -> None:
+        """Look for the files again when they are next needed. A file is parsed again only if its content is new."""
+        self._names, self._values, self._stamps = {}, {}, {}
+
+    def is_stale(self) -> bool:
+        """Whether a file or directory that was read from disk, and not from the snapshot, may have changed."""
+        return any(change_stamp(path) != stamp for path, stamp in list(self._stamps.items()))
+
+    def read_new(self, kind: VarsDirName, names: Iterable[str]) -> Snapshot:
+        """Return what the snapshot lacks for `names`. A name whose files cannot be read is omitted."""
+        directory = os.path.join(self.basedir, kind)  # noqa: PTH118  # str paths
+        known = self._snapshot.get(directory, {})
+        if known is None or not (new_names := [name for name in names if name not in known]):
+            return {}
+        if not known and not inputs.exists(directory):
+            return {directory: None}
+        contents: dict[str, Contents] = {}
+        for name in new_names:
+            with suppress(PlaybookError, OSError):  # it fails the hosts that need the file
+                contents[name] = self._contents(kind, name)
+        return {directory: contents} if contents else {}
+
     def _get(self, kind: VarsDirName, name: str) -> SourceMap | None:
         key = (kind, name)
         if key not in self._values:
-            may_exist = name.partition("/")[0] in self._candidate_names(kind)
-            self._values[key] = self._load(kind, name) if may_exist else None
+            self._values[key] = self._load(kind, name)
         return self._values[key]
+
+    def _contents(self, kind: VarsDirName, name: str) -> Contents:
+        directory = os.path.join(self.basedir, kind)  # noqa: PTH118  # str paths
+        known = self._snapshot.get(directory, {})
+        if known is None:
+            return {}
+        if name in known:
+            return known[name]
+        if name.partition("/")[0] not in self._candidate_names(kind):
+            return {}
+        paths = files_for(directory, name, self.extensions, self.on_warning)
+        self._stamps.update({path: change_stamp(path) for path in paths})
+        return {path: decoding.read_bytes(path) for path in paths}
 
     def _load(self, kind: VarsDirName, name: str) -> SourceMap | None:
         variables = SourceMap()
-        for path in files_for(os.path.join(self.basedir, kind), name, self.extensions, self.on_warning):  # noqa: PTH118  # str paths
-            if path not in self._files:
-                self._files[path] = load_vars_file(
-                    path, vault=self.vault, on_warning=self.on_warning, duplicates=self.duplicates
+        for file in self._contents(kind, name).items():
+            if file not in self._files:
+                self._files[file] = load_vars_file(
+                    *file, vault=self.vault, on_warning=self.on_warning, duplicates=self.duplicates
                 )
-            add_vars(variables, self._files[path], merging=self.merging)
-            variables.add_origins(self._files[path])
+            add_vars(variables, self._files[file], merging=self.merging)
+            variables.add_origins(self._files[file])
         return variables or None
 
     def _candidate_names(self, kind: VarsDirName) -> frozenset[str]:
@@ -173,6 +219,7 @@ class VarsFiles:
         names = self._names.get(kind)
         if names is None:
             directory = os.path.join(self.basedir, kind)  # noqa: PTH118  # str paths
+            self._stamps[directory] = change_stamp(directory)
             names = self._names[kind] = frozenset(_stems(directory, self.extensions, self.on_warning))
         return names
 

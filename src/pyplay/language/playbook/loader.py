@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 class PlaybookLoader:
-    """Loads the playbooks and includes of one run. Each file is read only once.
+    """Loads the playbooks and includes of one run. Each file of plays, tasks or roles is read only once.
 
     `tasks`, `roles` and `plays` hold every object created so far, by id.
     """
@@ -74,6 +74,10 @@ class PlaybookLoader:
     def read_file(self, path: str) -> Any:
         """Return the contents of the YAML file at `path`. Each file is parsed only once. Raises PlaybookError."""
         return self._workspace.read(path)
+
+    def read_vars_file(self, path: str) -> Any:
+        """Return the present contents of a running play's file in `vars_files`. See `Workspace.read_vars_file`."""
+        return self._workspace.read_vars_file(path, for_tasks=True)
 
     def load_text(self, text: str, name: str, *, basedir: str | None = None) -> list[Play]:
         """Return the plays in `text`. Raises PlaybookError with every error found.

@@ -43,6 +43,10 @@ class FileVars(Mapping[str, Any]):
     def __len__(self) -> int:
         return len(self._values)
 
+    def forget(self) -> None:
+        """Read the files again on the next access."""
+        self._merged = None
+
     def __reduce__(self) -> tuple[Any, ...]:
         """Pickle as a plain dict."""
         return dict, (dict(self._values),)
@@ -53,7 +57,7 @@ class FileVars(Mapping[str, Any]):
             self._merged = {}
             for entry in self._entries:
                 path = self._path(choices(entry))
-                value = self._workspace.read(path) if path is not None else None
+                value = self._workspace.read_vars_file(path) if path is not None else None
                 if is_map(value):  # other types are reported when the play starts
                     self._merged.update(value)
         return self._merged
@@ -64,8 +68,8 @@ class FileVars(Mapping[str, Any]):
                 name = str(self._workspace.render_name(raw, self._context))
             except AuthorError:
                 continue
-            if path := self._workspace.first_existing(places(name, self._context.play.basedir)):
-                return path
+            if path := next(filter(inputs.is_file, places(name, self._context.play.basedir)), None):
+                return os.path.normpath(path)
         return None
 
 

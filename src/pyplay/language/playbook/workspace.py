@@ -16,7 +16,8 @@ from pyplay.base.diagnostics.deprecated import deprecated, old_form
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import nearest
-from pyplay.base.source import inputs
+from pyplay.base.source import decoding, inputs
+from pyplay.base.source.vault import is_vault_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
@@ -71,6 +72,8 @@ class Workspace:
         self._errors: list[Diagnostic] = []
         self._deferred_checks: list[Callable[[], None]] = []
         self._files: dict[str, Any] = {}
+        self._vars_files: dict[str, tuple[bytes, Any]] = {}  # as last read, and parsed
+        self._final_vars_files: set[str] = set()
         self._existing_files: dict[str, str] = {}
 
     def new_id(self) -> int:
@@ -138,13 +141,33 @@ class Workspace:
     def read(self, path: str) -> Any:
         """Return the contents of the YAML file at `path`. Each file is parsed only once. Raises PlaybookError."""
         if path not in self._files:
-            policy: Any = self.settings.duplicate_dict_key
-            from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers import this module but parse no YAML
-
-            self._files[path] = load_file(
-                path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, scorer=_implausibility
-            )
+            self._files[path] = self._parse(path)
         return self._files[path]
+
+    def read_vars_file(self, path: str, *, for_tasks: bool = False) -> Any:
+        """Return the present contents of a file in `vars_files`: the same object as before, unless it has changed.
+
+        As in ansible-core 2.22, an encrypted file is not read again once it has been read `for_tasks`.
+        Raises PlaybookError.
+        """
+        old_data, contents = self._vars_files.get(path, (None, None))
+        if path in self._final_vars_files:
+            return contents
+        data = decoding.read_bytes(path)
+        if data != old_data:
+            contents = self._parse(path, data)
+            self._vars_files[path] = data, contents
+        if for_tasks and is_vault_text(data) and not self.settings.gives_old_values:
+            self._final_vars_files.add(path)
+        return contents
+
+    def _parse(self, path: str, data: bytes | None = None) -> Any:
+        from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers import this module but parse no YAML
+
+        policy: Any = self.settings.duplicate_dict_key
+        return load_file(
+            path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, scorer=_implausibility, data=data
+        )
 
     def read_role_file(self, path: str) -> Any:
         """Return the contents of a role's YAML file, or None for any empty value, such as `[]` in place of `{}`."""

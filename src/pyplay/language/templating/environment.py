@@ -23,7 +23,6 @@ from pyplay.base.diagnostics.deprecated import deprecated, old_form
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import BOM
-from pyplay.base.source.inputs import stat
 from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating import functions
@@ -382,7 +381,7 @@ class TemplateEnvironment:
         self._compiled: dict[str, Compiled | PathTemplate] = {}
         self._expressions: dict[tuple[str, bool], Compiled] = {}
         self._templates: dict[tuple[str, str | None, int], Compiled] = {}
-        self._files: dict[tuple[str, int, int, int], jinja2.Template] = {}
+        self._files: dict[tuple[str, bytes, int], jinja2.Template] = {}
         self._overlays: dict[tuple[tuple[str, Any], ...], JinjaEnvironment] = {}
 
     def _old_values(self) -> OldValues | None:
@@ -477,11 +476,11 @@ class TemplateEnvironment:
         `options` come from the including template. As in ansible-core, a trailing newline is dropped.
         """
         environment = self._overlay({**options, "keep_trailing_newline": False})
-        stat_result = stat(path)
-        key = (path, stat_result.st_mtime_ns, stat_result.st_size, id(environment))
+        content = inputs.read_bytes(path)
+        key = (path, content, id(environment))
         compiled = self._files.get(key)
         if compiled is None:
-            text = decode_template(inputs.read_bytes(path), path)
+            text = decode_template(content, path)
             if text.startswith(BOM) and self.state.sink is not None:
                 warn_of_bom(self.state.sink, path)
             tree = embed(environment.parse(text, path, path), text, everywhere=False)

@@ -22,6 +22,7 @@ def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
     - "add_group": {host, group, parents}
     - "host_vars", "group_vars": {name, vars}, for a host or group that exists
     - "refresh": a whole new inventory, which replaces the old one
+    - "files": more of the snapshot of `group_vars` and `host_vars`, which the store keeps
     """
     for kind, change in values.items():
         if kind == "add_host":
@@ -35,6 +36,8 @@ def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
             inventory.set_group_vars(change["name"], change["vars"])
         elif kind == "refresh":
             inventory.replace_with(change)
+        elif kind == "files":
+            inventory.version += 1
 
 
 def _add_group(inventory: Inventory, change: Mapping[str, Any]) -> None:

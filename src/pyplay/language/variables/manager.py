@@ -117,6 +117,11 @@ class VariableManager:
         """Forget what was derived from the variables of plays, roles and the inventory."""
         self._by_file, self._by_task, self._role_layers_by_play, self._inventory_version = {}, {}, {}, -1
 
+    def notice_changed_files(self) -> None:
+        """Drop what was read of the `group_vars` and `host_vars` outside the snapshot, if a task has changed them."""
+        if any(files.is_stale() for files in list(self._vars_files.values())):
+            self.inventory.version += 1
+
     def scope(self, host: str | None, play: Play | None, task: Task | None = None) -> VariableScope:
         """Return the variables that `task` of `play` sees on `host`.
 
@@ -248,13 +253,20 @@ class VariableManager:
 
     def _read_layers(self, name: str, vars_roots: tuple[str, ...]) -> Sequence[Values]:
         host = self.inventory.get_host(name) or Host(name)
-        vars_files = [self._vars_files_of(root) for root in vars_roots] if self.settings.reads_vars_files else []
+        inventory_files, vars_files = self._readers(vars_roots)
         if (plugins := self._vars_plugins) is None:
-            return host_layers(self.inventory, host, vars_files)
-        inventory_sources = plugins.sources_for_inventory(self.inventory)
+            return host_layers(self.inventory, host, vars_files, inventory_files)
+        inventory_sources = plugins.sources_for_inventory(self.inventory, inventory_files)
         return host_layers(
             self.inventory, host, plugins.sources_for(self.inventory, vars_roots, vars_files), inventory_sources
         )
+
+    def _readers(self, vars_roots: tuple[str, ...]) -> tuple[list[VarsFiles], list[VarsFiles]]:
+        """Return the readers of `group_vars` and `host_vars` next to the inventory, and those in `vars_roots`."""
+        if not self.settings.reads_vars_files:
+            return [], []
+        inventory_files = [self._vars_files_of(files.basedir) for files in self.inventory.vars_files]
+        return inventory_files, [self._vars_files_of(root) for root in vars_roots]
 
     def vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
         """Return the directories whose `group_vars` and `host_vars` apply, highest precedence last.
@@ -286,6 +298,7 @@ class VariableManager:
                 on_warning=self._on_warning,
                 duplicates=self.settings.duplicate_dict_key,
                 merging=self.merging,
+                snapshot=self.store.snapshot,
             )
         return files
 
@@ -296,6 +309,8 @@ class VariableManager:
             self._host_layers.clear()
             self._host_templars.clear()
             self._groups = None
+            for files in list(self._vars_files.values()):  # another thread may add one
+                files.forget()
 
 
 class PluginSources(Protocol):
@@ -304,8 +319,8 @@ class PluginSources(Protocol):
     def add_folder(self, folder: str) -> None:
         """Add the plugins in `folder`."""
 
-    def sources_for_inventory(self, inventory: Inventory) -> list[VarsSource]:
-        """Return the sources of variables for the inventory's own directories."""
+    def sources_for_inventory(self, inventory: Inventory, files: Sequence[VarsFiles]) -> list[VarsSource]:
+        """Return the sources of variables for the inventory's own directories, with `files` among them."""
         ...
 
     def sources_for(

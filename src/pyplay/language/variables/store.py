@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import Variables
     from pyplay.language.inventory.model import Inventory
+    from pyplay.language.inventory.varfiles import Snapshot
     from pyplay.language.variables.fact_cache import Cache
     from pyplay.language.variables.log import LogEntry, LogReader
 
@@ -116,6 +117,7 @@ class Store:
         self.used: set[str] = set()  # the layers that have been written to
         self.changed_by_add_host: dict[str, set[str]] = {}  # by host that already existed: its new variables
         self._lock = ForkSafeLock()  # templates render in threads; only one of them may decode pending entries
+        self.snapshot: Snapshot = {}  # the `group_vars` and `host_vars` of the hosts that have started a play
 
     # writing
 
@@ -137,8 +139,16 @@ class Store:
                 changed = (name for name in variables if variables[name] != host.vars.get(name))
                 self.changed_by_add_host.setdefault(host.name, set()).update(changed)
             change_inventory(self._inventory, delta.values)
+            self._extend_snapshot(delta.values.get("files", {}))
 
     def follow(self, log: LogReader) -> None:
+    def _extend_snapshot(self, new: Snapshot) -> None:
+        for directory, contents in new.items():
+            if contents and (known := self.snapshot.get(directory)):
+                known.update(contents)
+            else:
+                self.snapshot[directory] = contents
+
         """Read all further changes from `log`. A worker calls this on the store that it inherited."""
         self._log = log
 

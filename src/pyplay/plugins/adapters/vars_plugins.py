@@ -190,10 +190,12 @@ class VarsPlugins:
                 if values := plugin_vars.host(host.name):
                     add_vars(host.own_vars(), values, merging=inventory.merging)
 
-    def sources_for_inventory(self, inventory: Inventory, *, all_stages: bool = False) -> list[VarsSource]:
+    def sources_for_inventory(
+        self, inventory: Inventory, files: Sequence[VarsFiles], *, all_stages: bool = False
+    ) -> list[VarsSource]:
         """Return the sources of variables for the inventory's own directories, lowest precedence first."""
         self._sync_inventory(inventory)
-        return self.sources_for(inventory, self._directories, inventory.vars_files, all_stages=all_stages)
+        return self.sources_for(inventory, self._directories, files, all_stages=all_stages)
 
     def sources_for(
         self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles], *, all_stages: bool = False

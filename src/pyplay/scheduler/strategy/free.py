@@ -62,6 +62,8 @@ class Free(BaseStrategy):
     def _next_task(self, host: str) -> Task | None:
         """Return the next task to dispatch to `host`. Meta tasks on the way are run here, in the controller."""
         iterator = self.batch.iterator
+        if host in self.batch.live:
+            self.batch.read_variable_files((host,))
         while host in self.batch.live:
             state, task = iterator.peek(host)
             if task is None:

@@ -114,6 +114,7 @@ class Linear(BaseStrategy):
         """Apply the effects that wait until every host has finished the round."""
         batch, results = self.batch, self.results
         results.apply_deferred()
+        batch.read_variable_files(list(batch.live))
         if results.fatal:
             batch.fail_all(host for host in list(batch.live) if host not in results.fatal)
             results.fatal.clear()

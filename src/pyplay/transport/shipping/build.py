@@ -19,6 +19,7 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
+from pyplay.base.source.paths import change_stamp
 from pyplay.transport.shipping.archive import make_zip
 from pyplay.transport.shipping.imports import Import, find_imports
 from pyplay.transport.shipping.module_text import (
@@ -48,6 +49,7 @@ Modules import it lazily, inside functions, so the builder has to add it to the 
 KEPT_LIBRARIES = ("cryptography", "idna", "yaml")
 """The libraries that `remote.libraries` can keep."""
 _MAIN = "__main__.py"
+_PYTHON_STYLES = ("pyplay", "python")
 _INERT_IMPORTS = frozenset({
     "__future__", "abc", "argparse", "ast", "atexit", "base64", "binascii", "bz2", "calendar", "codecs", "collections",
     "configparser", "contextlib", "copy", "csv", "ctypes", "dataclasses", "datetime", "decimal", "difflib", "email",
@@ -185,6 +187,7 @@ class ModuleBuilder:
         self._libraries: dict[tuple[str, ...], PartLibrary] = {(): self._library}
         self._module_files: dict[tuple[str, tuple[str, ...], tuple[str, ...], int], ModuleFile] = {}
         self._built: dict[ModuleFile, BuiltModule] = {}
+        self._stamps: dict[ModuleFile, object] = {}
         self._extended: dict[tuple[str, tuple[str, ...]], BuiltModule] = {}
 
     def build(
@@ -236,7 +239,9 @@ class ModuleBuilder:
 
     def _build(self, file: ModuleFile) -> BuiltModule:
         built = self._built.get(file)
-        if built is None:
+        # As in ansible-core, a Python module stays as it is when first used. A script or program may be rebuilt.
+        if built is None or (built.style not in _PYTHON_STYLES and self._stamps[file] != change_stamp(file.place)):
+            self._stamps[file] = change_stamp(file.place)
             built = self._built[file] = self._make(file)
         return built
 
@@ -254,7 +259,7 @@ class ModuleBuilder:
     def _make_module(self, file: ModuleFile) -> BuiltModule:
         source = runnable(inputs.read_bytes(file.place))
         style = find_style(file.path, source)
-        if style not in ("pyplay", "python"):
+        if style not in _PYTHON_STYLES:
             main = Part.of("__main__", file.path.name, source)
             program = named_interpreter(source)
             return _with_digest(
