@@ -9,7 +9,7 @@ from pyplay.language.inventory.export import InventoryView
 from pyplay.language.inventory.patterns import names_within
 from pyplay.language.inventory.varfiles import VarsFiles
 from pyplay.language.variables.magic import HOST_MAGIC, MAGIC, may_be_injected
-from pyplay.language.variables.store import UNEXPECTED_PREFIX
+from pyplay.language.variables.store import LOCAL_FACTS, UNEXPECTED_PREFIX
 
 if TYPE_CHECKING:
     from pyplay.language.inventory.layers import Layer
@@ -60,7 +60,9 @@ def _playbook_vars(project: Project) -> list[VarsFiles]:
 
 def _with_facts(project: Project, host: str, layers: list[Layer]) -> list[Layer]:
     """Return `layers` with the cached facts of `host` added, in the same order of precedence as in a run."""
-    cached: Layer = project.store.layer("facts", host) if project.settings.inject_facts_as_vars else {}
+    cached: Layer = project.store.layer("facts", host)
+    if not project.settings.inject_facts_as_vars:
+        cached = {LOCAL_FACTS: cached.get(LOCAL_FACTS, {})}
     facts = {name: cached[name] for name in cached if may_be_injected(name) and not name.startswith(UNEXPECTED_PREFIX)}
     unexpected = {name: facts.pop(name) for name in list(facts) if UNEXPECTED_PREFIX + name in cached}
     return [unexpected, *layers, facts]

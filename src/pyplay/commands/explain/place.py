@@ -27,6 +27,7 @@ from pyplay.language.templating.unknowns.value import (
     unknown_in,
 )
 from pyplay.language.variables.magic import may_be_injected
+from pyplay.language.variables.store import LOCAL_FACTS
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.scheduler.graph.expressions import analyze_text
 from pyplay.scheduler.graph.preview import loop_variables
@@ -89,7 +90,8 @@ class Place:
             item = Unknown(f"the loop of '{task.label}'", defined=True)
             return [Definition(label="loop", rank=-1, origin=task.origin, written=item, value=item)]
         found = [*self._shared.assigned.get(name, ()), *written_definitions(self._scope, name, self._shared.overridden)]
-        is_fact = name.startswith("ansible_") and may_be_injected(name) and self._scope.manager.inject_facts
+        is_injected = self._scope.manager.inject_facts or name == LOCAL_FACTS
+        is_fact = name.startswith("ansible_") and may_be_injected(name) and is_injected
         if (is_fact and not found) or (name == "ansible_facts" and not self._scope.get(name)):
             fact = Unknown(f"the fact {name}" if name != "ansible_facts" else "facts")
             return [Definition(label="facts", rank=RANKS["facts"], origin=None, written=fact, value=fact)]

@@ -20,7 +20,7 @@ from pyplay.base.source import read_log
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.variables.layers import StaticVars
 from pyplay.language.variables.magic import HOST_MAGIC, may_be_injected
-from pyplay.language.variables.store import UNEXPECTED_PREFIX
+from pyplay.language.variables.store import LOCAL_FACTS, UNEXPECTED_PREFIX
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -94,7 +94,11 @@ def _injected_facts(context: LookupContext, name: str | None, *, unexpected: boo
 
     `unexpected` selects either the ordinary facts or the unexpected ones (see `UNEXPECTED_FACTS`).
     """
-    facts: Values = context.manager.store.layer("facts", context.name or "") if context.manager.inject_facts else {}
+    if not context.manager.inject_facts and name not in (None, LOCAL_FACTS):
+        return ()
+    facts: Values = context.manager.store.layer("facts", context.name or "")
+    if not context.manager.inject_facts and LOCAL_FACTS not in facts:
+        facts = {LOCAL_FACTS: {}}
     if name is None:
         return (
             {fact: value for fact, value in facts.items() if _injected_facts(context, fact, unexpected=unexpected)},

@@ -19,6 +19,7 @@ from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.variables.magic import FALLBACKS, MAGIC, may_be_injected
 from pyplay.language.variables.precedence import FACTS, UNEXPECTED_FACTS, stack_for_vars_file
+from pyplay.language.variables.store import LOCAL_FACTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -170,7 +171,7 @@ class VariableScope:
 
     def is_injected(self, name: str, /) -> bool:
         """Whether `name` is a fact that is also a variable, while `inject_facts_as_vars` is left at its default."""
-        return self.manager.injects_by_default and self.is_fact(name)
+        return self.manager.injects_by_default and name != LOCAL_FACTS and self.is_fact(name)
 
     def is_fact(self, name: str, /) -> bool:
         """Whether the value of `name` is a fact, or a mapping that may have been merged with one."""

@@ -44,7 +44,8 @@ caches store the marker too.
 """
 
 _FACT_PREFIX = "ansible_"
-_KEEP_PREFIX = frozenset({"ansible_local"})
+LOCAL_FACTS = "ansible_local"
+"""The facts from `facts.d`. They keep this name in `ansible_facts`, and are a variable even without injection."""
 
 
 def new_layer(layer: str) -> dict[str, Any]:
@@ -58,7 +59,7 @@ def new_layer(layer: str) -> dict[str, Any]:
 def strip_fact_prefixes(facts: Variables) -> dict[str, Any]:
     """Return `facts` as they appear under `ansible_facts`, where `ansible_os_family` is called `os_family`."""
     return {
-        name if name in _KEEP_PREFIX else name.removeprefix(_FACT_PREFIX): value
+        name if name == LOCAL_FACTS else name.removeprefix(_FACT_PREFIX): value
         for name, value in facts.items()
         if not name.startswith(UNEXPECTED_PREFIX)
     }
@@ -116,8 +117,8 @@ class Store:
         self._versions: dict[str, list[Versions]] = {}  # by host
         self.used: set[str] = set()  # the layers that have been written to
         self.changed_by_add_host: dict[str, set[str]] = {}  # by host that already existed: its new variables
-        self._lock = ForkSafeLock()  # templates render in threads; only one of them may decode pending entries
         self.snapshot: Snapshot = {}  # the `group_vars` and `host_vars` of the hosts that have started a play
+        self._lock = ForkSafeLock()  # templates render in threads; only one of them may decode pending entries
 
     # writing
 
@@ -138,10 +139,9 @@ class Store:
                 variables: Variables = added.get("vars") or {}
                 changed = (name for name in variables if variables[name] != host.vars.get(name))
                 self.changed_by_add_host.setdefault(host.name, set()).update(changed)
-            change_inventory(self._inventory, delta.values)
             self._extend_snapshot(delta.values.get("files", {}))
+            change_inventory(self._inventory, delta.values)
 
-    def follow(self, log: LogReader) -> None:
     def _extend_snapshot(self, new: Snapshot) -> None:
         for directory, contents in new.items():
             if contents and (known := self.snapshot.get(directory)):
@@ -149,6 +149,7 @@ class Store:
             else:
                 self.snapshot[directory] = contents
 
+    def follow(self, log: LogReader) -> None:
         """Read all further changes from `log`. A worker calls this on the store that it inherited."""
         self._log = log
 
