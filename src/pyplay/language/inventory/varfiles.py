@@ -34,6 +34,7 @@ Contents = dict[str, bytes]
 Snapshot = dict[str, dict[str, Contents] | None]
 """By `group_vars` or `host_vars` directory, the files of each name. None stands for a directory that is missing."""
 EXTENSIONS = (".yml", ".yaml", ".json")
+_FEW_NAMES = 20  # for a small batch, looking for each file is faster than listing a large directory again
 
 
 def load_vars_file(
@@ -178,6 +179,8 @@ class VarsFiles:
             return {}
         if not known and not inputs.exists(directory):
             return {directory: None}
+        if known and len(new_names) <= _FEW_NAMES:
+            self._names[kind] = frozenset(name.partition("/")[0] for name in new_names)
         contents: dict[str, Contents] = {}
         for name in new_names:
             with suppress(PlaybookError, OSError):  # it fails the hosts that need the file
