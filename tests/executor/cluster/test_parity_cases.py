@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 
 import pytest
@@ -20,3 +21,25 @@ def test_a_case_gives_the_same_results(case, cluster, tmp_path):
         seen.append(([(without(each.tasks, ignored), each.recap, each.code) for each in outcomes], files(project)))
         shutil.rmtree(project)
     assert seen[1] == seen[0]
+
+
+@pytest.mark.long
+@pytest.mark.sample(1)
+def test_workers_see_rewritten_variable_files_as_the_pool_does(cluster, pyplay):
+    pyplay.write({
+        "host_vars/h1.yml": "v: old", "host_vars/h2.yml": "v: old", "a.yml": "w: old",
+        "site.yml": """
+            - hosts: h1
+              gather_facts: false
+              vars_files: [a.yml]
+              tasks:
+                - debug: {msg: "@{{ hostvars.h2.v }}@"}
+                - shell: cd {{ playbook_dir }}; sed -i s/old/new/ a.yml host_vars/*
+                - debug: {msg: "@{{ w }}@"}
+            - hosts: h2
+              gather_facts: false
+              tasks: [debug: {msg: "@{{ hostvars.h1.v }} {{ v }}@"}]
+        """,
+    })  # fmt: skip
+    done = pyplay("site.yml", "-i", "h1,h2", "-c", "local", "--executor", cluster.url)
+    assert re.findall(r'"msg": "@(.*)@"', done.out) == ["old", "new", "old new"], done.out + done.err
