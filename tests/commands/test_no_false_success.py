@@ -24,7 +24,7 @@ def site(*tasks: str, hosts: str = "localhost") -> str:
 def test_a_mistyped_workspace_or_stack_is_an_error(pyplay) -> None:
     pyplay.write({"site.yml": site("copy: {dest: made, content: x}"), "playset.yml": PLAYSET})
     assert pyplay(*APPLY, "--workspace", "production").code == 0
-    commands = ["destroy site.yml --auto-approve", "plan site.yml --destroy", "rollout pause", "rollout history"]
+    commands = ["destroy site.yml --auto-approve", "plan site.yml --destroy", "playset pause", "playset history"]
     for command in [*commands, "playset status", "playset delete", "playset adopt"]:
         done = pyplay(*command.split(), "--workspace", "prodution")
         assert (done.code, "production" in done.err) == (1, True), (command, done)
@@ -74,10 +74,10 @@ def test_a_rollback_is_reported_only_once_it_has_happened(pyplay) -> None:
         assert pyplay("playset", "sync", "-i", "hosts").code == 0
     snapshots = pyplay.root / ".pyplay/playsets/default/shop/snapshots"
     shutil.move(snapshots, pyplay.root / "elsewhere")
-    refused = pyplay("rollout", "rollback")
+    refused = pyplay("playset", "rollback")
     assert (refused.code, "the checkout that synced" in refused.err) == (1, True), refused
     shutil.move(pyplay.root / "elsewhere", snapshots)
-    assert pyplay("rollout", "rollback").code == 0
+    assert pyplay("playset", "rollback").code == 0
     assert "(rollback not done)" in pyplay("playset", "status", "-i", "hosts").out
     assert pyplay("playset", "sync", "-i", "hosts").code == 0
     assert "(rolled back)" in pyplay("playset", "status", "-i", "hosts").out

@@ -66,7 +66,7 @@ def test_an_undo_names_a_later_plain_run_and_the_status_what_it_has_left(pyplay)
 def test_an_undo_that_only_runs_handlers_does_not_say_it_has_done_nothing(pyplay):
     write(pyplay, COPY | {"notify": "Reload"})
     pyplay(*APPLY)
-    name = pyplay("ledger", "runs").out.split()[0]
+    name = pyplay("runs", "applied").out.split()[0]
     pyplay(*UNDO)
     assert pyplay("undo", name, "--auto-approve", "--run-handlers").out.endswith(
         "Ran the handler Reload on localhost.\n"

@@ -145,7 +145,7 @@ def test_a_rollout_goes_on_where_it_paused(data) -> None:
     data.write("host/shop-dev", "a second sync would replace this")
     data.run("fleet", "playset", "sync", code=3)
     assert not (data.root / "host/shop-prod").exists()
-    data.run("fleet", "rollout", "promote")
+    data.run("fleet", "playset", "promote")
     data.run("fleet", "playset", "sync")
     assert (data.read("host/shop-dev"), data.read("host/shop-prod")) == ("a second sync would replace this", "r1")
 

@@ -92,7 +92,7 @@ def test_a_rollback_names_the_hosts_that_it_leaves(site):
     for hosts in ("h1", "h1:h2"):
         site.define(numbered(1), template={"hosts": hosts})
         settle(site)
-    assert "app-1 leaves h2, where nothing is reverted" in site.run("rollout rollback")
+    assert "app-1 leaves h2, where nothing is reverted" in site.run("playset rollback")
 
 
 @pytest.mark.parametrize(("drops", "expected"), [(False, ["region_eu", "region_us"]), (True, ["region_eu"])])
@@ -115,11 +115,11 @@ def test_a_rollback_names_what_it_leaves_and_prunes_it_on_request(site):
     for names in (["a"], ["a", "b"]):
         site.write({"app/site.yml": playbook(site, *names)})
         site.run("playset sync")
-    site.run("rollout rollback")
+    site.run("playset rollback")
     left = f"left path:{site.root}/out-b on localhost; to revert that too, run `pyplay playset rollback --prune"
     assert left in site.run("playset sync")
     assert left in site.run("playset status")
-    assert "will prune path:" in site.run("rollout rollback --prune")
+    assert "will prune path:" in site.run("playset rollback --prune")
     assert "left" not in site.run("playset sync")
     assert list(files()) == ["a"]
 
@@ -174,7 +174,7 @@ def test_history_is_bounded_and_follows_a_rename(site):
         settle(site)
     site.define(numbered(1, release=number), template={"name": "new"})
     settle(site)
-    history = json.loads(site.run("rollout history --json --app new"))["history"]
+    history = json.loads(site.run("playset history --json --app new"))["history"]
     assert [entry["syncs"] for entry in history] == [1] * 19 + [2]
     assert len({entry["revision"] for entry in history}) == 20
 

@@ -77,7 +77,7 @@ def test_applications_roll_out_ring_by_ring(site, root):
     assert synced(run("playset sync", 1)) == ["dev-region_00"]
     assert releases() == ["bad"] + ["good-1"] * (total - 1)
     assert "held by shop-dev-region_00 (Degraded)" in run("playset status")
-    run("rollout rollback")
+    run("playset rollback")
     assert synced(run("playset sync")) == ["dev-region_00"]
     assert releases() == ["good-1"] * total
 

@@ -51,7 +51,7 @@ def test_a_bad_revision_is_degraded_and_rolled_back(site):
     assert "app-1: Degraded: h1: not good" in site.run("playset sync", 1)
     assert json.loads(Path("events").read_text())["application"] == "app-1"
     assert ".pyplay-" not in site.run("runs")  # no later check could end such a failure in `pyplay status`
-    assert "app-1 goes back to" in site.run("rollout rollback")
+    assert "app-1 goes back to" in site.run("playset rollback")
     Path("repo").rename("gone")  # a rollback needs neither the generators nor the repository
     assert "shop: generate:" in site.run("playset sync", 1)
     assert files() == ["good {{ 6 * 7 }} h1 2"]
@@ -67,7 +67,7 @@ def test_a_second_project_cannot_use_a_playset_of_the_same_name(site):
         define(project, numbered(number), preserve_on_deletion=False)
     site.run("playset sync")
     assert "adopts the playset shop" in other.run("playset adopt --dry-run")
-    for line in ("playset sync", "playset delete --auto-approve", "rollout pause"):
+    for line in ("playset sync", "playset delete --auto-approve", "playset pause"):
         assert f"belongs to the project {site.root}," in other.run(line, 1)
     assert files() == ["text"]
     other.run("playset adopt")
@@ -109,7 +109,7 @@ def test_the_controller_takes_orders_heals_rereads_and_prunes(site):
     with site.start("playset sync --watch --interval 1h --json") as controller:
         try:
             read_until(controller, "playset promote")
-            assert site.run("rollout promote") == "shop: step 1 may start\n"
+            assert site.run("playset promote") == "shop: step 1 may start\n"
             read_until(controller, '"completed"')
             Path("file1").write_text("edited")
             controller.send_signal(signal.SIGHUP)
@@ -217,15 +217,15 @@ def test_windows_orders_retries_and_notifications(site):
         for line, code, words in (
             ("playset sync", 3, "outside its sync windows"),
             ("playset sync", 3, "outside its sync windows"),
-            ("rollout pause", 0, "paused"),
+            ("playset pause", 0, "paused"),
             ("playset sync --ignore-windows", 3, "until `pyplay playset resume`"),
             ("playset status", 0, "Suspended"),
-            ("rollout resume", 0, "resumed"),
-            ("rollout abort", 0, "app-2 is aborted"),
+            ("playset resume", 0, "resumed"),
+            ("playset abort", 0, "app-2 is aborted"),
             ("playset sync --ignore-windows", 3, "aborted, until"),
-            ("rollout retry", 0, "tried again"),
+            ("playset retry", 0, "tried again"),
             ("playset sync --ignore-windows", 1, "retry 1 of 1 in 0.1s"),
-            ("rollout skip --app app-1", 0, "skipped"),
+            ("playset skip --app app-1", 0, "skipped"),
             ("playset sync --ignore-windows", 0, "1 healthy; skipped: app-1"),
         ):
             assert words in site.run(line, code)

@@ -67,7 +67,7 @@ _RUNS = (  # in order, on the data of the first release
     ("site", "plan site.yml -e port=81 --prune --json --detailed-exitcode"),
     ("site", "ledger list --json"),
     ("site", "ledger show */motd --json"),
-    ("site", "ledger runs --json"),
+    ("site", "runs applied --json"),
     ("site", "adhoc web -m file -a {'path':'/media/host/app','mode':'0700'}"),
     ("site", "drift --json"),
     ("site", "apply change.plan"),
@@ -76,8 +76,7 @@ _RUNS = (  # in order, on the data of the first release
     ("fleet", "playset plan --json"),
     ("fleet", "playset render --json"),
     ("fleet", "playset sync --json"),
-    ("fleet", "rollout status --json"),
-    ("fleet", "rollout history --json"),
+    ("fleet", "playset history --json"),
     ("client", "galaxy collection list -p installed --format json"),
 )
 

@@ -20,10 +20,14 @@ _REPLACE = "to recreate a task's resources, run `pyplay apply --replace ADDRESS 
 _FORGET = "to stop managing a resource without removing it, run `pyplay ledger forget KEY`"
 _HISTORY = "to list earlier runs, run `pyplay runs`"
 _UNDO = "to revert the last apply, run `pyplay undo last`"
+_WORKSPACE = (
+    "select a workspace with `--workspace NAME` or PYPLAY_WORKSPACE, and the first apply creates it; "
+    "to list the workspaces, run `pyplay ledger workspaces`"
+)
 _ADVICE = {
     "check": "to preview changes, run `pyplay plan PLAYBOOK` or `pyplay PLAYBOOK --check`",
     "diff": "to preview changes, run `pyplay plan PLAYBOOK`",
-    "env": "to list the workspaces, run `pyplay ledger workspaces`",
+    "env": _WORKSPACE,
     "fmt": f"pyplay has no formatter; {_VALIDATE}",
     "force-unlock": "to release a lock, run `pyplay ledger unlock ID`",
     "get": _INSTALL,
@@ -40,12 +44,14 @@ _ADVICE = {
     "refresh": "run `pyplay drift` to see drift, or `pyplay drift --accept` to record it",
     "revert": _UNDO,
     "rollback": _UNDO,
+    "rollout": "to watch or control a rollout, see `pyplay playset --help`",
     "state": "pyplay calls its state the ledger; run `pyplay ledger list`, or see `pyplay ledger --help`",
     "taint": _REPLACE,
     "test": f"{_VALIDATE}; to preview its changes, run `pyplay plan PLAYBOOK`",
     "untaint": "run `pyplay ledger untaint KEY`",
     "validate": _VALIDATE,
     "version": "run `pyplay --version`",
+    "workspace": _WORKSPACE,
 }
 """What to do instead of a command that Terraform or a similar tool has."""
 
@@ -69,13 +75,10 @@ _SUBCOMMAND_ADVICE = {
         "refresh": _ADVICE["refresh"],
         "remove": _FORGET,
         "rm": _FORGET,
+        "runs": "run `pyplay runs applied`",
         "taint": _REPLACE,
     },
     "pyplay runs": {"last": "run `pyplay runs show last`", "rm": "run `pyplay runs delete RUN`"},
-    "pyplay workspace": {
-        "delete": "to remove a stack's resources from a workspace, run `pyplay destroy --workspace NAME PLAYBOOK`",
-        "show": "run `pyplay ledger workspaces`, which marks the current workspace with *",
-    },
 }
 
 _MISSING_ARGUMENT_ADVICE = {

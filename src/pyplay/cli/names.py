@@ -42,13 +42,11 @@ _TABLE = (  # columns: the command, its Ansible program, whether `cli.main` fork
     ("playset", None, False),
     ("pull", "ansible-pull", False),
     ("resume", None, False),
-    ("rollout", None, False),
     ("runs", None, False),
     ("show", None, False),
     ("status", None, False),
     ("undo", None, False),
     ("vault", "ansible-vault", False),
-    ("workspace", None, False),
 )
 
 ANSIBLE_NAMES = {program: name for name, program, _ in _TABLE if program}
@@ -56,9 +54,6 @@ ANSIBLE_NAMES = {program: name for name, program, _ in _TABLE if program}
 
 COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
 """Maps each subcommand to the module that defines its click `command`. The default subcommand is `playbook`."""
-
-SHOWN_COMMANDS = tuple(name for name in COMMANDS if name not in ("rollout", "workspace"))
-"""The commands that help and completion offer. The others are old names."""
 
 _MAIN_GROUPS = {
     "Run": ("playbook", "resume", "adhoc", "console", "pull", "init"),
@@ -71,7 +66,7 @@ _MAIN_GROUPS = {
 }
 GROUPS = {
     **{title: tuple(name for name in names if name in COMMANDS) for title, names in _MAIN_GROUPS.items()},
-    "Other tools": tuple(name for name in SHOWN_COMMANDS if all(name not in each for each in _MAIN_GROUPS.values())),
+    "Other tools": tuple(name for name in COMMANDS if all(name not in each for each in _MAIN_GROUPS.values())),
 }
 """The commands by heading, as `--help` lists them."""
 

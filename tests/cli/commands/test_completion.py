@@ -15,7 +15,7 @@ import pytest
 
 from pyplay.cli.commands.completion import candidates
 from pyplay.cli.commands.help import TOPICS, man_page
-from pyplay.cli.names import SHOWN_COMMANDS
+from pyplay.cli.names import COMMANDS
 
 if TYPE_CHECKING:
     from command_line import CommandLine
@@ -120,7 +120,7 @@ def read_until(terminal: int, word: str) -> str:
 def test_help_knows_every_command_and_topic(pyplay: CommandLine) -> None:
     overview = pyplay("help")
     assert overview.code == 0
-    assert all(f"  {name} " in overview.out for name in SHOWN_COMMANDS)
+    assert all(f"  {name} " in overview.out for name in COMMANDS)
     assert all(topic in overview.out for topic in TOPICS)
     assert pyplay("help", "inventory").out == pyplay("inventory", "--help").out
     assert pyplay("help", "patterns").out == TOPICS["patterns"]
@@ -130,7 +130,7 @@ def test_help_knows_every_command_and_topic(pyplay: CommandLine) -> None:
 @pytest.mark.long
 def test_the_man_page_has_every_option(tmp_path: Path) -> None:
     page = man_page()
-    assert all(rf"pyplay {name}" in page for name in SHOWN_COMMANDS if name != "playbook")
+    assert all(rf"pyplay {name}" in page for name in COMMANDS if name != "playbook")
     assert r"\-\-become\-method" in page
     if shutil.which("man") is None:
         pytest.skip("man is not installed")

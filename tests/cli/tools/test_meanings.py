@@ -66,15 +66,12 @@ def test_ansibles_commands_get_none_of_our_names():
 
 
 def test_old_names_are_in_no_help_and_no_completion():
-    pattern = re.compile(rf"({'|'.join(OLD_NAMES)})(?![\w-])|\btable\||\|table\b|pyplay (rollout|workspace)")
+    pattern = re.compile(rf"({'|'.join(OLD_NAMES)})(?![\w-])|\btable\||\|table\b")
     assert not pattern.search(man_page().replace("\\-", "-"))
     for name, command in OWN.items():
         assert not pattern.search(command.get_help(click.Context(command))), name
         assert not OLD_NAMES.intersection(candidates([*name.split(), "--"])), name
-    assert not {"rollout", "workspace"}.intersection(candidates([""]))
-    assert "runs" not in candidates(["ledger", ""])
     assert "table" not in candidates(["status", "--format", ""])
-    assert ALL["rollout"].commands.items() <= ALL["playset"].commands.items()
 
 
 def test_a_prefix_selects_the_option_that_it_did_in_the_last_release():
@@ -122,7 +119,8 @@ def test_documents_have_a_version_and_a_run_has_the_same_keys(pyplay):
     applied = document("runs")
     runs = [applied, *rows, document("runs applied"), document(f"runs show {applied['id']}")]
     assert [{key: run[key] for key in RUN_KEYS} for run in runs] == [{key: applied[key] for key in RUN_KEYS}] * 4
-    assert RUN_KEYS | {"run", "who", "operation"} <= document("ledger runs").keys()
+    assert document("runs applied")["ended"] >= applied["began"][:19]
+    assert document("runs applied")["undone"] is False
     assert all(document("resume --list")[key] for key in ("id", "began", "user"))
     (pyplay.root / "made").write_text("b")
     assert [pyplay("drift", flag).code for flag in ("--exit-code", "--no-exit-code")] == [2, 0]

@@ -140,4 +140,4 @@ def test_a_new_workspace_is_announced_and_totals_agree(pyplay):
     assert "workspace qa" not in second
     assert "Plan for 1 host: 1 to replace." in second
     assert "Applied: 1 replaced." in second
-    assert pyplay("workspace", "list", "--workspace", "qa").out == "* qa\n"
+    assert pyplay("ledger", "workspaces", "--workspace", "qa").out == "* qa\n"

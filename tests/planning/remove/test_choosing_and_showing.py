@@ -34,7 +34,7 @@ def copy(name: str, content: str = "x", **keywords: Any) -> dict[str, Any]:
 def test_undo_last_never_takes_an_older_run(pyplay: Any) -> None:
     apply(pyplay, copy("shop"), copy("blog"))
     apply(pyplay, copy("shop"), words=("--prune",))
-    pruning = pyplay("ledger", "runs").out.splitlines()[1].split()[0]
+    pruning = pyplay("runs", "applied").out.splitlines()[1].split()[0]
     apply(pyplay, copy("shop"), {"command": "true"})
     done = pyplay("undo", "last", "--auto-approve")
     assert (done.code, "changed no resource" in done.err, pruning in done.err) == (5, True, True), done.err

@@ -52,7 +52,7 @@ def test_an_interrupted_destroy_can_be_undone(pyplay):
 @pytest.mark.long
 def test_the_undo_of_the_repeated_command_points_to_the_interrupted_one(pyplay):
     interrupt_destroy(pyplay)
-    interrupted = pyplay("ledger", "runs").out.splitlines()[-1].split()[0]
+    interrupted = pyplay("runs", "applied").out.splitlines()[-1].split()[0]
     pyplay(*DESTROY)
     done = pyplay("undo", "last", "--auto-approve")
     assert interrupted in done.out + done.err

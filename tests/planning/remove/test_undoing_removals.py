@@ -34,7 +34,7 @@ def test_what_a_later_run_has_changed_is_left_to_the_undo_of_that_run(pyplay):
     for content in "first", "second":
         play(pyplay, {"copy": {"dest": "t/a", "content": content}})
         apply(pyplay)
-    first, second = (json.loads(line)["run"] for line in pyplay("ledger", "runs", "--json").out.splitlines())
+    first, second = (run["id"] for run in json.loads(pyplay("runs", "applied", "--json").out))
     done = pyplay("undo", first, "--auto-approve")
     assert f"run {second} changed this resource later" in " ".join((done.out + done.err).split())
     assert tree(pyplay) == {"a": "second"}

@@ -124,7 +124,7 @@ def test_each_command_is_one_run_and_an_apply_has_the_id_of_the_ledger(pyplay, r
         ("pyplay missing.yml", "error"),
     ]
     ids = [run["id"] for run in listed]
-    assert [json.loads(line)["run"] for line in pyplay("ledger", "runs", "--json").out.splitlines()] == ids[2:4]
+    assert [run["id"] for run in json.loads(pyplay("runs", "applied", "--json").out)] == ids[2:4]
     assert [change["run"] for change in runs("changes", "--host", "localhost", "--json")] == ids[4:1:-1]
     assert listed[1]["summary"] == "Plan for 1 host: 1 to create."
     assert "was not found" in runs("show").out

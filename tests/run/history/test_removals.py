@@ -45,6 +45,6 @@ def test_whoever_removes_a_file_is_in_the_history(pyplay, runs) -> None:
     assert destroy["command"] == "pyplay destroy site.yml -i a, --connection local"
     assert "hush-name" not in json.dumps(destroy)
     assert later_changes(undo["id"], ["a"]) == {"a": destroy["id"]}
-    in_ledger = pyplay("ledger", "runs").out
+    in_ledger = pyplay("runs", "applied").out
     assert undo["id"] in in_ledger
     assert destroy["id"] in in_ledger

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import click
 
 from pyplay.cli.commands.help import TOPICS
-from pyplay.cli.names import COMMANDS, SHOWN_COMMANDS
+from pyplay.cli.names import COMMANDS
 from pyplay.cli.options import Command
 
 if TYPE_CHECKING:
@@ -106,7 +106,7 @@ def candidates(typed: Sequence[str]) -> list[str]:
     *before, word = typed
     name = before[0] if before and before[0] in COMMANDS else "playbook"
     if not before and not word.startswith("-"):
-        return _with_prefix(word, SHOWN_COMMANDS)
+        return _with_prefix(word, COMMANDS)
     subcommand, rest = _find_subcommand(importlib.import_module(COMMANDS[name]).command, before[name in before[:1] :])
     options = [parameter for parameter in subcommand.params if isinstance(parameter, click.Option)]
     if rest and (option := _option_expecting_value(rest[-1], options)) is not None:
@@ -122,7 +122,7 @@ def candidates(typed: Sequence[str]) -> list[str]:
     if name == "adhoc" and not positionals:
         return _complete_in_list(word, _hosts(before))
     if name == "help" and not positionals:
-        return _with_prefix(word, [*SHOWN_COMMANDS, *TOPICS])
+        return _with_prefix(word, [*COMMANDS, *TOPICS])
     arguments = [parameter for parameter in subcommand.params if isinstance(parameter, click.Argument)]
     argument_name = arguments[len(positionals)].name if len(positionals) < len(arguments) else None
     if argument_name in _RUN_ARGUMENTS:

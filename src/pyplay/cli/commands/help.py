@@ -9,7 +9,7 @@ import click
 
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.wrapping import terminal_columns, wrap
-from pyplay.cli.names import COMMANDS, GROUPS, SHOWN_COMMANDS
+from pyplay.cli.names import COMMANDS, GROUPS
 from pyplay.cli.options import Command, option
 from pyplay.cli.usage import Context, summary_of
 
@@ -82,7 +82,7 @@ def command(topic: str | None, man: bool) -> int:  # noqa: FBT001  # called by c
     elif topic in TOPICS:
         click.echo(TOPICS[topic], nl=False)
     else:
-        hint = did_you_mean(topic, [*SHOWN_COMMANDS, *TOPICS]) or "run `pyplay help` for a list"
+        hint = did_you_mean(topic, [*COMMANDS, *TOPICS]) or "run `pyplay help` for a list"
         raise click.UsageError(f"unknown command or topic '{topic}'; {hint}")
     return 0
 
@@ -125,7 +125,7 @@ def man_page() -> str:
         ".B pyplay\nCOMMAND [OPTIONS] ...",
         ".SH COMMANDS",
     ]
-    for name in sorted(SHOWN_COMMANDS):
+    for name in sorted(COMMANDS):
         subcommand = _load_command(name)
         context = Context(subcommand, info_name=_invocation(name), **subcommand.context_settings)
         parts += [f".SS {_escape_roff(_invocation(name))}", _escape_roff(_summary(name))]

@@ -23,7 +23,6 @@ from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
 from pyplay.cli.tools import meanings
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
-from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead
 from pyplay.ledger.moves import move_of
@@ -70,9 +69,7 @@ def opened(params: Mapping[str, Any]) -> Generator[tuple[Project, Ledger]]:
         yield project, ledger
 
 
-def _subcommand(
-    name: str, *options: Sequence[Callable[..., Any]], hidden: bool = False
-) -> Callable[[Subcommand], object]:
+def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[Subcommand], object]:
     """Return a decorator that registers a function as the subcommand `name`.
 
     The decorated function is called with the project, the open ledger, and the options that are its own.
@@ -87,7 +84,7 @@ def _subcommand(
                     own["keys"] = [editing.as_stored(ledger, key) for key in own["keys"]]
                 function(project, ledger, **own)
 
-        return command.command(name, hidden=hidden)(o.shared(*options, WORKSPACE, o.VAULT)(run))
+        return command.command(name)(o.shared(*options, WORKSPACE, o.VAULT)(run))
 
     return decorate
 
@@ -159,15 +156,21 @@ def applied_runs(project: Project, ledger: Ledger) -> list[Document]:
     return with_run_keys([
         {
             "id": run.name,
-            "began": datetime.fromisoformat(run.began.replace(" UTC", "Z")).isoformat() if run.began else None,
+            "began": _iso_time(run.began),
+            "ended": _iso_time(run.ended),
             "user": run.who,
             "kind": run.operation,
             "stack": run.stack,
             "changed": (run.changed or 0) if run.ended else None,
+            "undone": run.undone,
             "lock": holders[run.name].id if run.name in holders else None,
         }
         for run in runs
     ])  # fmt: skip
+
+
+def _iso_time(stored: str) -> str | None:
+    return datetime.fromisoformat(stored.replace(" UTC", "Z")).isoformat() if stored else None
 
 
 def run_line(run: Document) -> str:
@@ -176,14 +179,6 @@ def run_line(run: Document) -> str:
     if run["lock"]:
         outcome = f"running, holds the lock {run['lock']}"
     return one_line(f"{run['id']}  {run['kind']} {run['stack']}  {run['user']}  {outcome}")
-
-
-@_subcommand("runs", _JSON, OF_STACK, hidden=True)
-def runs(project: Project, ledger: Ledger, *, as_json: bool) -> None:
-    """List the recorded runs, oldest first. This is the old form of `pyplay runs applied`."""
-    stored = {run.name: {"run": run.name, **run.body} for run in ledger.documents(RUN)}
-    for run in applied_runs(project, ledger):
-        _print_row(run | stored.get(run["id"], {}), run_line(run), as_json=as_json)
 
 
 @_subcommand("workspaces")

@@ -160,7 +160,7 @@ _ORDERS = (  # each subcommand's name (also a method of `Order`), its extra opti
 )
 
 
-def _make_command(verb: str, options: Any, text: str) -> click.Command:
+def _add_order(verb: str, options: Any, text: str) -> None:
     @command.command(verb, help=text)
     @o.shared(FILE, options, CHECK)
     def order(**params: Any) -> int:
@@ -169,10 +169,9 @@ def _make_command(verb: str, options: Any, text: str) -> click.Command:
         with open_project(params) as project:
             return steering.give_order(project, verb, prune=params.get("prune", False), dry_run=params["dry_run"])
 
-    return order
 
-
-ORDERS = [_make_command(*row) for row in _ORDERS]
+for _row in _ORDERS:
+    _add_order(*_row)
 
 
 @command.command()

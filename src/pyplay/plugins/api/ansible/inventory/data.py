@@ -14,7 +14,6 @@ from pyplay.base.source import inputs
 from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.inventory import members
 from pyplay.language.inventory.fragment import Fragment, GroupPart, check_host_count
-from pyplay.language.inventory.members import short_hostname as short_hostname
 from pyplay.language.inventory.model import LOCALHOST_NAMES, Inventory
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.inventory_values import closed
@@ -22,8 +21,6 @@ from pyplay.plugins.api.members import PRIORITY, Group, Host
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
-
-PluginHost, PluginHosts, EarlierVars = Host, dict, dict  # names of earlier releases
 
 
 def _unchanged(value: Any) -> Any:

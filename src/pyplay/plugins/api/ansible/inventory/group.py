@@ -23,9 +23,6 @@ def to_safe_group_name(
     return INVALID_IN_GROUP_NAMES.sub(replacer, name) if name and (force or always) else name
 
 
-safe_group_name = partial(to_safe_group_name, force=True)  # a name of earlier releases
-
-
 def members_for(run: PluginRun) -> Mapping[str, object]:
     """Return `to_safe_group_name` under the run's `force_valid_group_names`."""
     always = run.settings.force_valid_group_names in ("always", "silently")

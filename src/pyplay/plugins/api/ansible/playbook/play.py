@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from pyplay.language.playbook.keywords import INHERITED
-from pyplay.plugins.api.ansible.playbook.base import DEFAULTS as DEFAULTS
 from pyplay.plugins.api.ansible.playbook.base import ModelView
 
 

@@ -13,10 +13,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
-from pyplay.base.source.json_cache import JsonCache as JsonCache
 from pyplay.base.source.shapes import is_map
-from pyplay.base.source.text import Trusted as Trusted
-from pyplay.base.source.text import may_be_evaluated as may_be_evaluated
 from pyplay.base.source.text import origin_of_key
 from pyplay.language.inventory.model import INVALID_IN_GROUP_NAMES
 from pyplay.language.inventory.ranges import expand_host, expand_range
@@ -24,8 +21,6 @@ from pyplay.plugins.api.ansible.errors import AnsibleError as AnsibleError
 from pyplay.plugins.api.ansible.errors import AnsibleParserError
 from pyplay.plugins.api.ansible.parsing.utils.addresses import parse_address as parse_address
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-from pyplay.plugins.api.construct import Constructor as Constructor  # noqa: TC001  # a name of earlier releases
-from pyplay.plugins.api.inventory_cache import CacheBackend as CacheBackend
 from pyplay.plugins.api.inventory_cache import InventoryCache
 from pyplay.plugins.api.templar import PluginTemplar
 
@@ -33,14 +28,12 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pyplay.base.source.shapes import Variables
+    from pyplay.plugins.api.construct import Constructor
 
 
 def to_safe_group_name(name: str) -> str:
     """Replace the characters of `name` that are invalid in variable names."""
     return INVALID_IN_GROUP_NAMES.sub("_", name)
-
-
-InventoryTemplar, safe_group_name = PluginTemplar, to_safe_group_name  # names of earlier releases
 
 
 def detect_range(line: str) -> bool:
