@@ -67,12 +67,12 @@ def test_conditional_groups_get_names_that_are_variable_names(pyplay):
     assert (built.groups, built.codes) == ({"big": ["w1"], "in": ["w1"], "named_x": ["w1", "w2"]}, [])
 
 
-def test_composed_variables_are_seen_by_what_follows(pyplay):
+def test_composed_variables_are_seen_by_groups_but_not_by_later_variables(pyplay):
     built = build(pyplay, "compose:\n  sum: num + 1\n  more: sum * 2\n  bad: nope\ngroups: {four: sum == 4}\n")
-    assert {"sum": 4, "more": 8}.items() <= built.hostvars["w1"].items()
-    assert "bad" not in built.hostvars["w1"]
+    assert built.hostvars["w1"]["sum"] == 4
+    assert not {"more", "bad"} & built.hostvars["w1"].keys()
     assert built.groups == {"four": ["w1"]}
-    assert "unseen-variable" in built.codes
+    assert "the variable 'more' is left out" in built.said
 
 
 @pytest.mark.parametrize("entry", ["compose: {made: nope}", "groups: {made: nope}", "keyed_groups: [{key: nope}]"])
@@ -130,8 +130,8 @@ def test_extra_vars_and_vars_files_are_used_on_request(pyplay):
 
 
 @pytest.mark.long
-def test_a_variable_of_all_is_used_with_a_warning_that_names_the_hosts(pyplay):
+def test_an_expression_does_not_see_the_variables_of_all(pyplay):
     pyplay.write({"group_vars/all": "env: prod\n"})
     built = build(pyplay, "use_vars_plugins: true\ngroups: {prod: env == 'prod'}\n")
-    assert built.groups == {"prod": ["w1", "w2", "d-1"]}
-    assert "leave out the group 'prod' for w1 and 2 more" in built.said
+    assert built.groups == {}
+    assert "the group 'prod' is left out" in built.said

@@ -8,6 +8,7 @@ Source: the documentation of Ansible's `constructed` inventory plugin; observed 
 from __future__ import annotations
 
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import InventoryError
@@ -17,7 +18,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Trusted, origin_of, origin_of_key
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import has_template
-from pyplay.plugins.api.ansible.errors import AnsibleTemplateError, AnsibleUndefinedVariable
+from pyplay.plugins.api.ansible.errors import AnsibleTemplateError
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 
 if TYPE_CHECKING:
@@ -41,30 +42,19 @@ class Constructor:
 
     Attributes:
         drops: How often that has happened.
-        unseen: Variables of the current host that ansible-core does not show to expressions. An expression gets such
-            variables only if it would be dropped without them.
     """
 
     def __init__(self, plugin: Any, source: str, settings: Settings) -> None:
         self._plugin, self._source, self._settings = plugin, source, settings
         self.drops = 0
-        self.unseen: Variables = {}
         self._errors: dict[_Entry, str | None] = {}  # None once the entry has worked for a host
-        self._rescued: dict[_Entry, dict[str, str]] = {}  # the errors without those variables, by host
 
     def warnings(self) -> Iterator[Diagnostic]:
-        """Yield a warning for each entry that has failed for every host, or that has needed unseen variables."""
+        """Yield a warning for each entry that has failed for every host."""
         for (what, origin), error in self._errors.items():
             if error is not None:
                 message = f"{what} is left out, since its expression fails for every host"
                 yield Diagnostic("dropped-expression", message, origin, notes=(error,), severity=Severity.WARNING)
-        for (what, origin), errors in self._rescued.items():
-            (host, error), *others = errors.items()
-            hosts = f"{host} and {len(others)} more" if others else host
-            message = f"ansible-core would leave out {what} for {hosts}, since it hides a variable from the expression"
-            hint = "to get one result from both, write the variable's value or definition into the expression"
-            notes = (f"under ansible-core: {error}",)
-            yield Diagnostic("unseen-variable", message, origin, help=hint, notes=notes, severity=Severity.WARNING)
 
     def evaluate(self, expression: Any, variables: Variables) -> Any:
         """Return the value of an expression that is written without `{{ }}`. Raises AnsibleError."""
@@ -78,20 +68,18 @@ class Constructor:
 
     def set_variables(self, compose: Any, variables: Variables, host: str, *, strict: bool) -> None:
         """Set the variables that `compose` defines for `host`."""
-        composed: dict[str, Any] = {}
         for name, expression in self._mapping(compose, "compose").items():
             entry = _Entry(f"the variable '{name}'", origin_of_key(compose, name, self._source))
-            value = self._attempt(entry, host, self._plugin._compose, expression, variables, composed, strict=strict)
+            value = self._attempt(entry, host, partial(self._plugin._compose, expression, variables), strict=strict)
             if value is not OMIT:
                 self._plugin.inventory.set_variable(host, name, value)
-                composed[name] = value
 
     def join_groups(self, groups: Any, variables: Variables, host: str, *, strict: bool, fetch: bool) -> None:
         """Add `host` to the `groups` whose condition holds for it. With `fetch`, they see its own variables, too."""
         variables = self._with_host(variables, host) if groups and fetch else variables
         for name, condition in self._mapping(groups, "groups").items():
             entry = _Entry(f"the group '{name}'", origin_of_key(groups, name, self._source))
-            if self._attempt(entry, host, self._holds, condition, variables, self._extra_vars(), strict=strict) is True:
+            if self._attempt(entry, host, partial(self._holds, condition, variables), strict=strict) is True:
                 self._plugin.inventory.add_child(self._group(name), host)
 
     def join_keyed_groups(self, keys: Any, variables: Variables, host: str, *, strict: bool, fetch: bool) -> None:
@@ -103,23 +91,14 @@ class Constructor:
                 raise self._error("a keyed group must be a mapping with 'key'", keyed)
             variables = self._with_host(variables, host) if fetch else variables
             entry = _Entry(f"the keyed group of '{keyed.get('key')}'", origin_of_key(keyed, "key", self._source))
-            result = self._attempt(entry, host, self._key_and_parent, keyed, variables, {}, strict=strict)
+            result = self._attempt(entry, host, partial(self._key_and_parent, keyed, variables), strict=strict)
             if result is not OMIT:
                 self._join(host, keyed, *result, strict=strict)
 
-    def _attempt(  # noqa: PLR0917
-        self, entry: _Entry, host: str, evaluate: Callable[[Any, Variables], Any], expression: Any,
-        variables: Variables, unseen: Variables, *, strict: bool,
-    ) -> Any:  # fmt: skip
-        """Return `evaluate(expression, variables)`, or OMIT if it is dropped. `unseen` adds to the attribute."""
+    def _attempt(self, entry: _Entry, host: str, evaluate: Callable[[], Any], *, strict: bool) -> Any:
+        """Return the result of `evaluate`, or OMIT if the entry is dropped."""
         try:
-            try:
-                value = evaluate(expression, variables)
-            except AnsibleUndefinedVariable as error:
-                if not (unseen or self.unseen):
-                    raise
-                value = evaluate(expression, {**self.unseen, **variables, **unseen})
-                self._rescued.setdefault(entry, {})[host] = str(error)
+            value = evaluate()
         except Exception as error:  # `_compose` may be the plugin's own
             if strict:
                 message = f"cannot construct {entry.what} for host '{host}': {error}"

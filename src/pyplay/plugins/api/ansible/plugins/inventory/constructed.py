@@ -36,7 +36,6 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
         context, constructor, strict = loader.context, self._pyplay_constructor, self.get_option("strict")
-        constructor.unseen = self._group_vars([inventory.groups["all"]])
         for name, host in list(inventory.hosts.items()):
             inventory.add_host(name)
             facts, drops = context.cached_facts(name), constructor.drops  # a host's words replace no variable
