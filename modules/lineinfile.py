@@ -259,6 +259,8 @@ def run(module):
     if lines is None and not args["create"]:
         text = phrases.NO_DESTINATION % args["path"] + " Use create=true to create it"
         module.fail(text, lacks=("path", args["path"]), rc=257)
+    if lines is None and args["backrefs"]:  # no line can match, so there is nothing to write
+        return {"changed": False, "msg": "", "backup": ""}
     new = list(lines or ())
     result = {"backup": ""}
     try:

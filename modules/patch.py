@@ -171,6 +171,9 @@ def apply(module, source):
 def run(module):
     """Apply or revert the patch, unless that has already been done."""
     args = module.args
+    dest = os.path.join(args["basedir"] or "", args["dest"]) if args["dest"] else ""
+    if os.path.exists(dest) and not os.access(dest, os.W_OK):
+        module.fail("dest %s is not writable; run the task as a user who may change it" % dest)
     if args["_content"] is not None:
         source = receive_patch(module)
         try:

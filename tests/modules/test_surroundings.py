@@ -56,6 +56,45 @@ def test_validate_gets_a_file_that_checkers_accept(
     assert [path.name for path in tmp_path.iterdir()] == [name]
 
 
+def test_what_a_checker_writes_beside_the_file_does_not_stay(module: RunModule, tmp_path: Path) -> None:
+    result = module("copy", content="new", dest=tmp_path / "f", validate="cp %s %s.cache")
+    assert not result.get("failed"), result
+    assert [path.name for path in tmp_path.iterdir()] == ["f"]
+
+
+@pytest.mark.parametrize("command", ["sed -i s/longer/new/ %s", "sh -c 'echo new > %s'"])
+def test_a_checkers_edits_are_installed(module: RunModule, tmp_path: Path, command: str) -> None:
+    module("copy", content="longer\n", dest=tmp_path / "f", mode="0640", validate=command)
+    assert ((tmp_path / "f").read_text(), (tmp_path / "f").stat().st_mode) == ("new\n", 0o100640)
+
+
+def test_a_checker_sees_the_final_mode(module: RunModule, tmp_path: Path) -> None:
+    command = """sh -c 'test -n "$(find %s -perm 440)"'"""
+    assert not module("copy", content="new", dest=tmp_path / "f", mode="0440", validate=command).get("failed")
+
+
+def test_backrefs_create_no_file(module: RunModule, tmp_path: Path) -> None:
+    result = module("lineinfile", path=tmp_path / "d/f", create=True, backrefs=True, regexp="a", line="b", mode="0600")
+    assert (result["changed"], result.get("failed"), list(tmp_path.iterdir())) == (False, None, [])
+
+
+@pytest.mark.needs("patch")
+def test_patch_refuses_a_dest_that_the_user_may_not_write(load) -> None:
+    patch = load("patch")
+    with tempfile.TemporaryDirectory() as name:
+        top = Path(name)
+        sh("echo a > f; printf '%s\\n' '--- f' '+++ f' '@@ -1 +1 @@' -a +b > p; chmod 444 f p; chmod 777 .", top)
+
+        def work() -> str:
+            if os.geteuid() == 0:
+                os.setuid(65534)
+            args = {"src": f"{top}/p", "dest": f"{top}/f", "remote_src": True}
+            return call(patch.run, patch.OPTIONS, args, "m")["msg"]
+
+        assert "is not writable" in in_child(work)
+        assert (top / "f").read_text() == "a\n"
+
+
 @as_root
 @pytest.mark.parametrize(("more", "kept"), [({}, True), ({"owner": "0"}, True), ({"owner": "1"}, False)])
 def test_capabilities_stay_until_the_owner_changes(module: RunModule, tmp_path: Path, more, kept) -> None:

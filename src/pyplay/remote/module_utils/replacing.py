@@ -214,33 +214,43 @@ class Replacement:
         return self.digest.hexdigest() if self.digest is not None else files.digest_of(b"")
 
     def validate(self, command: "str | None") -> "dict | None":
-        """If there is a command, give the complete content its final attributes, and pass it to `validation.run`.
+        """If there is a command, pass a copy of the complete content to `validation.run`. Raises ModuleFailed.
 
-        Raises ModuleFailed.
+        The copy has the final owner and mode. As in ansible-core, it is in `remote_tmp`, and the command's edits to it
+        are installed.
         """
         if not command:
             return None
         from pyplay.remote.module_utils import validation  # noqa: PLC0415  # most tasks have no validate
 
         try:
-            self._hand_over()
             self._set_final_attributes(None, None, Changes())
-            return validation.run(command, self.temporary, self.path)
+            copy = self._copy_for_checker()
+            result = validation.run(command, copy, self.path)
+            os.chmod(copy, 0o600)
+            if files.checksum(copy) != self.checksum:
+                self._rewrite_from(copy)
+            os.unlink(copy)
         except OSError as error:
             return files.fail(self.path, "cannot replace %s: %s" % (self.path, error.strerror or error))
+        return result
 
-    def _hand_over(self) -> None:
-        """Give the temporary file the target's extension, which many checkers need. Stop writing, so it can run."""
-        name, extension = os.path.basename(self.temporary), temporaries.shortened(os.path.splitext(self.base)[1])
-        reader = os.open(files.descriptor_path(self.fd, self.temporary), os.O_RDONLY | os.O_NONBLOCK)
-        _lock(reader)
-        writer, self.fd = self.fd, reader
-        is_same = os.path.sameopenfile(reader, writer)
-        os.close(writer)
-        if not is_same:
-            raise OSError(errno.EBUSY, "another process replaced its temporary file")
-        os.rename(name, name + extension, src_dir_fd=self.directory_fd, dst_dir_fd=self.directory_fd)
-        self.temporary += extension
+    def _rewrite_from(self, path: str) -> None:
+        os.lseek(self.fd, 0, os.SEEK_SET)
+        os.ftruncate(self.fd, 0)
+        self.digest, self.size = None, 0
+        with files.open_to_read(path) as stream:
+            copy_stream(stream, self)
+
+    def _copy_for_checker(self) -> str:
+        """Return the path of a private copy of the content. It has the target's extension, which many checkers need."""
+        extension = temporaries.shortened(os.path.splitext(self.base)[1])
+        path = os.path.join(scratch.directory(), "source" + extension)
+        file_stat = os.fstat(self.fd)
+        with Replacement(path, tidy=False) as copy:
+            self.pass_to(copy)
+            copy.commit_as("", file_stat)
+        return path
 
     def _set_final_attributes(self, initial_mode: "Any", gid: "Any", changes: Changes) -> None:
         """Give the temporary file its final attributes.
