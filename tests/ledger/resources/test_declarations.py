@@ -1,9 +1,11 @@
 """What a declaration makes of the arguments of a third-party module."""
 
+import json
+
 import pytest
 
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.ledger.resources.declarations import Declaration, declaration_of
+from pyplay.ledger.resources.declarations import Declaration, Declarations, declaration_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 
 SERVER = {"identity": ["name"], "endpoint": ["host", "port=5432"]}
@@ -84,3 +86,49 @@ def test_a_path_needs_a_file_or_a_link():
     assert declaration_of("m", {"kind": "path", "link": ["a"]}).link
     with pytest.raises(PlaybookError, match="is not specified"):
         declaration_of("m", {"kind": "path"})
+
+
+FLOW = "pyplay_resources: {acme.bucket: {kind: bucket, identity: [name]}}"
+JSON = json.dumps({"pyplay_resources": {"acme.bucket": {"kind": "bucket", "identity": ["name"]}}})
+
+
+def declared_in(directory, content: bytes) -> bool:
+    (directory / "resources.yml").write_bytes(content)
+    return Declarations.load([str(directory)]).get("acme.bucket") is not None
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        JSON.encode(),
+        JSON.encode("utf-8-sig"),
+        JSON.encode("utf-16"),
+        json.dumps(json.loads(JSON), indent="\t").replace("\n", "\r\n").encode(),
+        f"--- {{{FLOW}}}".encode(),
+        f"# ours\r\n  {FLOW}\r\n".encode(),
+        f"# ours\r{FLOW}\r".encode(),
+        FLOW.replace("pyplay_resources", "'pyplay_resources' ").encode(),
+    ],
+    ids=["json", "bom", "utf-16", "tabs and crlf", "flow", "indented", "cr", "quoted"],
+)
+def test_the_file_is_read_however_it_was_saved(tmp_path, content):
+    assert declared_in(tmp_path, content)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "kind: A\n---\nkind: {{ b }}\n",
+        "# no pyplay_resources: here\nkind: A\n---\nkind: B\n",
+        f"- hosts: all\n  vars:\n    {FLOW}\n",
+        f"settings:\n  {FLOW}\n",
+    ],
+)
+def test_another_programs_file_is_ignored(tmp_path, text):
+    assert not declared_in(tmp_path, text.encode())
+
+
+@pytest.mark.parametrize("key", ["pyplay-resources", "pyplay_resource", "Pyplay_Resources"])
+def test_a_misspelt_top_key_is_an_error(tmp_path, key):
+    with pytest.raises(PlaybookError, match=f"unknown key '{key}'"):
+        declared_in(tmp_path, FLOW.replace("pyplay_resources", key).encode())

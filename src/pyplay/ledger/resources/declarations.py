@@ -37,6 +37,7 @@ FILE = "resources.yml"
 TOP_KEY = "pyplay_resources"
 """The top-level key of `resources.yml`. It distinguishes the file from a playbook or manifest of the same name."""
 
+_LIKE_TOP_KEY = r"(?i:pyplay[-_. ]?res+ources?)"
 _THIS_MACHINE = re.compile(r"$|/|unix:|(\w+://)?(localhost|127\.0\.0\.1|::1)(:\d+)?$")
 
 
@@ -214,9 +215,23 @@ def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
     config = inputs.environ().get("XDG_CONFIG_HOME") or inputs.expanduser("~/.config")
     by_module: dict[str, Declaration] = {}
     for path in (f"{directory}/{FILE}" for directory in (*directories, f"{config}/pyplay")):
-        if inputs.is_file(path) and f"\n{TOP_KEY}:".encode() in b"\n" + to_utf8(inputs.read_bytes(path)):
-            by_module = _declarations(load_file(path)) | by_module
+        if inputs.is_file(path):
+            by_module = _read_declarations(path) | by_module
     return by_module
+
+
+def _read_declarations(path: str) -> dict[str, Declaration]:
+    """Return the declarations in a file. Another program's file has none, and need not even be one YAML document."""
+    lines = to_utf8(inputs.read_bytes(path)).decode(errors="replace").splitlines()
+    if not any(re.search(rf"{_LIKE_TOP_KEY}[\"']?\s*:", line) for line in lines if not line.lstrip().startswith("#")):
+        return {}
+    document = load_file(path)
+    if not is_map(document):
+        return {}
+    for key in document:
+        if key != TOP_KEY and re.fullmatch(_LIKE_TOP_KEY, str(key)):
+            raise _error(f"{FILE} has the unknown key '{key}'", _key_origin(document, key), f"write '{TOP_KEY}'")
+    return _declarations(document) if TOP_KEY in document else {}
 
 
 def _declarations(document: JsonObject) -> dict[str, Declaration]:
