@@ -1,4 +1,4 @@
-"""Turn libpq's `key=value` connection strings into URLs, so that all other code knows one form."""
+"""Read the location of a database: a path, a URL, or a `key=value` connection string of libpq, which becomes a URL."""
 
 from __future__ import annotations
 
@@ -7,6 +7,20 @@ from urllib.parse import quote
 
 _NAMES_A_DATABASE = re.compile(r"(?:^|\s)(?:host|hostaddr|port|dbname|user|password|passfile|service|sslmode)\s*=")
 _PAIR = re.compile(r"(\w+)\s*=\s*+(?:'((?:[^'\\]|\\.)*+)'|(?!')((?:[^\s\\]|\\.)*+))|\S+", re.DOTALL)
+_SCHEME = re.compile(r"[A-Za-z][\w+.-]*://")
+_EXPLICIT_PATH = re.compile(r"/(?!/)|\.\.?/|~")
+_NEVER_IN_A_PATH = re.compile(r"://|:.*@|\$|\{\{")  # a scheme, a login, or a variable that nothing expands
+_USUAL_IN_A_URL = re.compile(r"[:@]|//|=.*=")
+_DATABASE_FILES = (".db", ".sqlite", ".sqlite3")
+
+
+def is_mistyped(location: str) -> bool:
+    """Whether `location` is neither a URL nor a connection string, and is unlikely to be meant as a path."""
+    if _SCHEME.match(as_url(location)) or _EXPLICIT_PATH.match(location):
+        return False
+    if _NEVER_IN_A_PATH.search(location):
+        return True
+    return bool(_USUAL_IN_A_URL.search(location)) and not location.endswith(_DATABASE_FILES)
 
 
 def as_url(location: str) -> str:

@@ -88,6 +88,11 @@ class Setting:
         return self.ansible or self.name.upper()
 
     @property
+    def is_only_ours(self) -> bool:
+        """Whether Ansible lacks the setting, so that only `[pyplay]` and its `PYPLAY_*` variable set it."""
+        return self.own and not self.env and not self.ini
+
+    @property
     def own_env(self) -> str:
         """The name of the setting's `PYPLAY_*` environment variable, which overrides all other sources."""
         return f"PYPLAY_{self.name.upper()}"

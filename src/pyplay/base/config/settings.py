@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.setting import SYSTEM_DIRECTORY, Setting, SettingKind, own_setting, plugin_path, setting
-from pyplay.base.config.settings_load import read_settings
+from pyplay.base.config.settings_load import DATABASES, read_settings
 from pyplay.base.source.limits import DEFAULTS
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
 
     from pyplay.base.diagnostics.model import Diagnostic
 
-_DATABASES = ("ledger_url", "history_url")
 _TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # only private directories are made there
 GROUP_PRECEDENCE = (
     *("all_inventory", "groups_inventory", "all_plugins_inventory", "all_plugins_play"),
@@ -737,7 +736,7 @@ class Settings:
         """Set the given values; the rest keep their defaults. Raises TypeError for an unknown setting."""
         if unknown := values.keys() - type(self).__annotations__.keys():
             raise TypeError(f"unknown settings: {', '.join(sorted(unknown))}")
-        for name in filter(values.get, _DATABASES):
+        for name in filter(values.get, DATABASES):
             from pyplay.base.config.connection_strings import as_url  # noqa: PLC0415  # keeps start-up fast
 
             values[name] = as_url(values[name])
@@ -769,7 +768,7 @@ class Settings:
     def secret_texts(self) -> list[str]:
         """Return the values that output must not show. Of a database's places, only a URL can hold a login."""
         texts = {row.name: getattr(self, row.name) for row in SETTINGS if row.secret}
-        return [text for name, text in texts.items() if text and (name not in _DATABASES or "://" in text)]
+        return [text for name, text in texts.items() if text and (name not in DATABASES or "://" in text)]
 
 
 SETTINGS = tuple(row for row in vars(Settings).values() if isinstance(row, Setting))

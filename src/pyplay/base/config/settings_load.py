@@ -6,6 +6,7 @@ environment variable (`ANSIBLE_FORKS`), or a section and key (`[defaults] forks`
 
 from __future__ import annotations
 
+import math
 import os
 import re
 from contextlib import suppress
@@ -21,6 +22,7 @@ from pyplay.base.diagnostics.suggest import did_you_mean, shell_word
 from pyplay.base.source import inputs, pasted
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.decoding import BOM, INI_COMMENT, decode, decode_utf8
+from pyplay.base.source.diagnostic_text import source_line
 from pyplay.base.source.ownership import is_world_writable, other_owner
 
 if TYPE_CHECKING:
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.base.config.setting import Setting
 
 OWN_SECTION = "pyplay"
+DATABASES = ("ledger_url", "history_url")
 OTHER_SECTIONS = (
     r"(galaxy_server\.|callback_|inventory_plugin|vars_).*|.*_(lookup|become_plugin|connection|callback)"
     r"|tags|powershell|winrm|profile_tasks|inventory_plugins"
@@ -48,8 +51,10 @@ OTHER_OWN_VARIABLES = frozenset(
 )
 """The `PYPLAY_…` variables that something reads, but that are not settings."""
 _MORE_SECTIONS = ("galaxy", "jinja2", "persistent_connection")  # of the settings that are read only when needed
+_COMMENTS = "inline comments start with ';', not '#'"
 _MACRO = r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}"
 _VERSION = r"\d{1,4}\.\d{1,4}\.\d{1,4}"
+_LOGIN = r"(?i)@|passw|_url"  # signs that a line may hold a password
 _DELIMITER = r"[=:]"
 _VARIABLE = r"\$(?:\{(\w+)\}|(\w+))"
 _OLD_NAMES = {
@@ -69,11 +74,13 @@ _OLD_DEFAULTS: Mapping[str, Callable[[Any], Any]] = {
 
 
 class InvalidValueError(ValueError):
-    """The value `text`, found at `source`, is not valid for its setting."""
+    """The value `text`, found at `source`, is not valid for its setting. An empty `text` is not shown."""
 
     def __init__(self, source: str, expected: str, text: str, help_: str = "") -> None:
         self.source, self.text, self.help = source, text, help_
-        super().__init__(f"{source} must be {expected}, not '{text}'")
+        first_line, continues, _ = text.partition("\n")  # the next line may be another setting, with a password
+        actual = f", not '{first_line}{' …' if continues else ''}'" if text else ""
+        super().__init__(f"{source} must be {expected}{actual}")
 
 
 @dataclass(slots=True)
@@ -128,12 +135,22 @@ def read_settings(
             parser.home = value
     if whole:
         errors += _unknown_key_errors(table, config, path)
+        errors += _swallowed_keys(table, config, path)
         warnings += _unread_variables(table)
+        warnings += _misplaced_keys(table, config, path)
+        warnings += _comments_in_values(table, config, path)
+        warnings += _empty_workspace(loaded)
         warnings += _unread_parts(table, path) if path and inputs.is_file(path) else ()
     if errors:
-        raise OptionsError(errors)
+        raise OptionsError(list(map(without_login, errors)))
     warnings += _deprecated_settings(environ, config, path, compat)
-    return replace(loaded, warnings=tuple(warnings), no_effect=tuple(no_effect))
+    return replace(loaded, warnings=tuple(map(without_login, warnings)), no_effect=tuple(no_effect))
+
+
+def without_login(diagnostic: Diagnostic) -> Diagnostic:
+    """Return `diagnostic` without its line of the configuration file, if that line may hold a password."""
+    line = source_line(diagnostic.origin) if diagnostic.origin else None
+    return replace(diagnostic, source="") if line and re.search(_LOGIN, line) else diagnostic
 
 
 def _as_before(row: Setting, compat: str) -> Setting:
@@ -173,6 +190,9 @@ def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[
         explicit_path = os.path.join(cwd, _expand_user(explicit_path, home))  # noqa: PTH118  # text, not a Path
         explicit_path = os.path.join(explicit_path, "ansible.cfg") if inputs.is_dir(explicit_path) else explicit_path  # noqa: PTH118  # str paths
         candidates.append(explicit_path)
+        if environ.get("PYPLAY_CONFIG") and not inputs.access(explicit_path, os.R_OK):
+            message = f"PYPLAY_CONFIG is ignored: {explicit_path} does not exist or cannot be read"
+            warnings.append(Diagnostic("bad-config", message, help="correct the path", severity=Severity.WARNING))
     local = os.path.join(cwd, "ansible.cfg")  # noqa: PTH118  # str paths
     if is_world_writable(cwd):
         if inputs.exists(local) and local not in candidates:
@@ -231,7 +251,7 @@ def _deprecated_settings(
 
 def _invalid_value_error(row: Setting, error: InvalidValueError, path: str | None) -> Diagnostic:
     place, length = _locate_source(error.source, path)
-    remark = "inline comments start with ';', not '#'" if place and " #" in error.text else ""
+    remark = _COMMENTS if place and " #" in error.text else ""
     return Diagnostic(
         "bad-setting",
         f"the setting {row.ansible_name} has an invalid value: {error}",
@@ -288,13 +308,9 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
             if duplicate
             else "this configuration file is not a valid INI file"
         )
-        raise OptionsError.of(
-            "bad-config",
-            message,
-            Origin(path, line),
-            label="" if duplicate else reason,
-            help="keep one" if duplicate else "",
-        ) from error
+        label, hint = ("", "keep one") if duplicate else (reason, "")
+        problem = Diagnostic("bad-config", message, Origin(path, line), label=label, help=hint)
+        raise OptionsError([without_login(problem)]) from error
     except OSError as error:
         raise OptionsError.of("bad-config", f"cannot read {path}: {error.strerror}", Origin(path)) from error
     return {section: dict(parser.items(section)) for section in parser.sections()}
@@ -336,11 +352,67 @@ def _unknown_key_errors(
         if key not in valid_keys:
             place, length = _locate_source(f"[{OWN_SECTION}] {key}", path)
             message = f"[{OWN_SECTION}] has no setting '{key}'"
-            yield Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, valid_keys))
+            sections = [section for row in table for section, name in row.ini if name == key]
+            hint = f"it belongs under [{sections[-1]}]" if sections else did_you_mean(key, valid_keys)
+            hint = hint or "if it is one of Ansible's settings, `pyplay config validate` names its section"
+            yield Diagnostic("unknown-setting", message, place, length=length, help=hint)
+
+
+def _swallowed_keys(
+    table: Sequence[Setting], config: Mapping[str, Mapping[str, str]], path: str | None
+) -> Iterator[Diagnostic]:
+    """Yield an error for each setting in our own section that is indented, and so continues the previous value."""
+    for key, text in config.get(OWN_SECTION, {}).items():
+        # A connection string may continue with options of libpq that are named like Ansible's settings.
+        names = {row.name for row in table if row.is_only_ours or key not in DATABASES}
+        for name in filter(names.__contains__, re.findall(r"\n(\w+)\s*=", text)):
+            place, length = _locate_source(f"[{OWN_SECTION}] {name}", path)
+            message = f"'{name}' is indented, so it is read as a part of the value of '{key}'"
+            yield Diagnostic("bad-setting", message, place, length=length, help="remove the indentation")
+
+
+def _misplaced_keys(
+    table: Sequence[Setting], config: Mapping[str, Mapping[str, str]], path: str | None
+) -> Iterator[Diagnostic]:
+    """Yield a warning for each setting that only pyplay has, and that is in another section than ours.
+
+    The sections of plugins and other tools may have keys such as `workspace`, so only `DATABASES` count there.
+    """
+    ansible_sections = {*_MORE_SECTIONS, *(section for row in table for section, _ in row.ini)} if config else ()
+    unset = {row.name for row in table if row.is_only_ours} - config.get(OWN_SECTION, {}).keys()
+    for section, values in config.items():
+        for key in values:
+            if key in unset and (section in ansible_sections or key in DATABASES):
+                place, length = _locate_source(f"[{section}] {key}", path)
+                message = f"'{key}' has no effect under [{section}]"
+                hint = f"move it to the section [{OWN_SECTION}]"
+                yield Diagnostic(
+                    "misplaced-setting", message, place, length=length, help=hint, severity=Severity.WARNING
+                )
+
+
+def _comments_in_values(
+    table: Sequence[Setting], config: Mapping[str, Mapping[str, str]], path: str | None
+) -> Iterator[Diagnostic]:
+    """Yield a warning for each of our own settings whose value ends with what looks like a comment."""
+    values = config.get(OWN_SECTION, {})
+    for row in table:
+        holds_task_names = row.name == "read_only_tasks"
+        if " #" in values.get(row.name, "") and row.is_only_ours and not holds_task_names:
+            place, length = _locate_source(f"[{OWN_SECTION}] {row.name}", path)
+            message = f"the '#' and the text after it are part of the value of '{row.name}'"
+            yield Diagnostic("bad-setting", message, place, length=length, help=_COMMENTS, severity=Severity.WARNING)
+
+
+def _empty_workspace(loaded: LoadedSettings) -> Iterator[Diagnostic]:
+    """Yield a warning if `workspace` is empty. The default is no safe substitute: it may be the one for production."""
+    if loaded.values.get("workspace") == "":
+        message = f"{loaded.origins['workspace']} is empty, which selects a workspace without a name, not 'default'"
+        yield Diagnostic("bad-setting", message, help="name a workspace", severity=Severity.WARNING)
 
 
 def _unread_variables(table: Sequence[Setting]) -> Iterator[Diagnostic]:
-    """Yield a warning for each `PYPLAY_…` variable that pyplay does not read.
+    """Yield a warning for each `PYPLAY_…` variable that pyplay does not read, or that is written as `ANSIBLE_…`.
 
     These are the variables of this process, since a plan records only those that are read.
     """
@@ -350,6 +422,11 @@ def _unread_variables(table: Sequence[Setting]) -> Iterator[Diagnostic]:
         if name not in known:
             message = f"{name} is not a setting of pyplay, so it has no effect"
             yield Diagnostic("unknown-variable", message, help=did_you_mean(name, known), severity=Severity.WARNING)
+    for row in table:
+        # A team's own scripts may use a name of one word, such as ANSIBLE_WORKSPACE.
+        if row.is_only_ours and "_" in row.name and (name := f"ANSIBLE_{row.name.upper()}") in os.environ:
+            message = f"{name} is not a setting of pyplay, so it has no effect"
+            yield Diagnostic("unknown-variable", message, help=f"set {row.own_env}", severity=Severity.WARNING)
 
 
 def _unread_parts(table: Sequence[Setting], path: str) -> Iterator[Diagnostic]:
@@ -415,6 +492,8 @@ class _ValueParser:
             return tuple(self._path(_unquote(part.strip()), base) for part in text.split(",") if part.strip())
         if kind is SettingKind.PATH:
             return self._path(text, base) if text else row.default
+        if row.name in DATABASES and text:
+            _check_location(text, source)
         return None if text == "" and row.default is None else text
 
     @staticmethod
@@ -446,9 +525,13 @@ class _ValueParser:
             value = float(text)
         except ValueError:
             raise InvalidValueError(source, "a number", text) from None
+        if row.is_only_ours:
+            if not math.isfinite(value):
+                raise InvalidValueError(source, "a finite number", text)
+            value = max(value, 0.0)  # -1 is a common way to write "no limit"
         if row.kind is SettingKind.FLOAT:
             return value
-        if value != int(value):
+        if not value.is_integer():
             raise InvalidValueError(source, "an integer", text)
         return int(value)
 
@@ -474,6 +557,15 @@ class _ValueParser:
         if "$" in text:
             text = re.sub(_VARIABLE, lambda m: self.environ.get(m.group(1) or m.group(2), m.group()), text)
         return os.path.normpath(os.path.join(base, _expand_user(text, self.user_home)))  # noqa: PTH118  # str paths
+
+
+def _check_location(text: str, source: str) -> None:
+    """Raise InvalidValueError for a mistyped URL, which would otherwise name a file after its password."""
+    from pyplay.base.config.connection_strings import is_mistyped  # noqa: PLC0415  # keeps start-up fast
+
+    if is_mistyped(text):
+        hint = "variables are not expanded in it; if it is the path of a ledger, start it with ./"
+        raise InvalidValueError(source, "a URL of the form postgresql://USER@HOST/DATABASE", "", hint)
 
 
 def _unquote(text: str) -> str:

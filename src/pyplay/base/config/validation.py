@@ -6,7 +6,14 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.base.config.catalogue import all_rows
-from pyplay.base.config.settings_load import OTHER_OWN_VARIABLES, OTHER_SECTIONS, OWN_SECTION, find_key, read_config
+from pyplay.base.config.settings_load import (
+    OTHER_OWN_VARIABLES,
+    OTHER_SECTIONS,
+    OWN_SECTION,
+    find_key,
+    read_config,
+    without_login,
+)
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 
@@ -45,7 +52,7 @@ def _unknown_key(path: str, section: str, key: str, known_keys: Mapping[str, set
     origin, length = find_key(path, section, key)
     message = f"[{section}] has no setting '{key}'"
     hint = _home_hint(key, known_keys) or did_you_mean(key, known_keys[section])
-    return Diagnostic("unknown-setting", message, origin, length=length, help=hint)
+    return without_login(Diagnostic("unknown-setting", message, origin, length=length, help=hint))
 
 
 def _home_hint(key: str, known_keys: Mapping[str, set[str]]) -> str:
