@@ -12,14 +12,10 @@ psycopg = pytest.importorskip("psycopg", reason="the extra `postgres` is not ins
     ("query", "variable", "seconds"), [("", "", 10), ("", "45", 45), ("?connect_timeout=3", "45", 3)]
 )
 def test_the_url_wins_over_the_environment_and_that_over_the_default(monkeypatch, query, variable, seconds):
-    from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # needs psycopg
+    from pyplay.ledger.store.postgres import options_of  # noqa: PLC0415  # needs psycopg
 
     monkeypatch.setenv("PGCONNECT_TIMEOUT", variable)
-    # A real server could show the limit only by making the test wait for it.
-    monkeypatch.setattr(psycopg, "connect", lambda **options: psycopg.conninfo.timeout_from_conninfo(options))
-    database = Postgres.__new__(Postgres)
-    database.location = f"postgresql:///ledger{query}"
-    assert database._connect() == seconds
+    assert psycopg.conninfo.timeout_from_conninfo(options_of(f"postgresql:///ledger{query}")) == seconds
 
 
 def test_a_write_into_a_dead_connection_has_a_limit():

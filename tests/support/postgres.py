@@ -84,7 +84,7 @@ class Relay:
     """Passes connections on to the `server` at `url`, and counts their round trips. A context manager.
 
     If `cut` is "request" or "answer", that half of the next transaction is lost together with its connection. A lost
-    request stays in `delayed`, as if it were still on its way.
+    request stays in `delayed`, as if it were still on its way. With `stalls`, the connection stays open instead.
     """
 
     def __init__(self, url):
@@ -95,6 +95,7 @@ class Relay:
         self.url = f"{start}={self._directory.name}"
         self.trips = []
         self.cut = ""
+        self.stalls = False
         self.delayed = []
 
     def __enter__(self):
@@ -132,6 +133,8 @@ class Relay:
                     return
                 if source is client and self.cut and data.endswith(b"COMMIT;\0"):
                     self._lose(upstream, data)
+                    while self.stalls and client.recv(1 << 20):
+                        pass
                     return
                 if source is client and last is upstream and not data.startswith(b"X"):  # X says goodbye
                     self.trips.append(data[:200])

@@ -90,10 +90,9 @@ def push(ledger: Ledger, lines: Iterable[bytes | str], *, force: bool = False) -
             database.run(RAISE_VERSION)
             serial = max(header["serial"], ledger.serial() + 1)
             for table in (*_TABLES, "workspaces"):
-                database.execute(f"DELETE FROM pyplay_{table} WHERE workspace = ?", ledger.workspace)
-            database.execute(
-                "INSERT INTO pyplay_workspaces VALUES (?, ?, ?)", ledger.workspace, header["lineage"], serial
-            )
+                database.run([Statement(f"DELETE FROM pyplay_{table} WHERE workspace = ?", [ledger.workspace])])
+            workspace_row = ledger.workspace, header["lineage"], serial
+            database.run([Statement("INSERT INTO pyplay_workspaces VALUES (?, ?, ?)", workspace_row)])
             for table, group in groupby(_validate_rows(ledger, rows), lambda row: row["table"]):
                 _insert(ledger, table, group)
     except (ValueError, LookupError, TypeError, AttributeError, StopIteration) as error:

@@ -19,6 +19,8 @@ from psycopg.conninfo import conninfo_to_dict
 from pyplay.base.addresses import shown_address
 from pyplay.ledger.errors import ConflictError, DroppedError, LedgerError
 from pyplay.ledger.store.database import FULL_DISK, ROWS, Database, Row, Statement, conflict
+from pyplay.ledger.store.postgres_connection import StalledError, WatchedConnection
+from pyplay.ledger.store.postgres_text import TextEscapes, unescaped
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -85,6 +87,7 @@ class Postgres(Database):
         self._is_prepared = prefix is not None
         self._token = os.urandom(8).hex()
         self._writes = 0
+        self._escapes = TextEscapes()
 
     def __reduce__(self) -> tuple[Any, ...]:
         return _received, (self.location, self._prefix if self._is_prepared else None)
@@ -100,8 +103,7 @@ class Postgres(Database):
         except psycopg.Error:  # its message quotes the URL with the password
             hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
             raise LedgerError.of("ledger", "the setting `ledger_url` is not a valid URL", help=hint) from None
-        # No prepared statements and no session state: a pooler may give each transaction another server connection.
-        return psycopg.connect(autocommit=True, prepare_threshold=None, cursor_factory=psycopg.ClientCursor, **options)
+        return WatchedConnection.to(options, f"{self._token} {os.getpid()}")
 
     def _prepare(self) -> None:
         if not self._is_prepared:  # each write checks the schema's version again
@@ -136,6 +138,10 @@ class Postgres(Database):
             return STANDBY
         if isinstance(error, psycopg.errors.DiskFull):
             return FULL_DISK
+        if isinstance(error, StalledError):
+            return "check the server's disk, its locks (pg_locks) and any pooler, and then run the command again"
+        if isinstance(error, psycopg.errors.ProgramLimitExceeded):
+            return "use a shorter name for the workspace, stack or host"
         if isinstance(error, psycopg.OperationalError):
             return "check the setting `ledger_url`, and that the server is running"
         return super()._hint(error)
@@ -150,7 +156,7 @@ class Postgres(Database):
             results = [cursor.fetchall()]
             while cursor.nextset():
                 results.append(cursor.fetchall())
-            return results
+        return [[tuple(map(unescaped, row)) for row in rows] for rows in results]
 
     def _run(self, statements: Sequence[Statement]) -> None:
         with self._connected() as connection:
@@ -211,7 +217,9 @@ class Postgres(Database):
             rows = ", ".join([f"({', '.join('?' * len(statement.rows[0]))})"] * len(statement.rows))
             text = text.replace(f"IN {ROWS}", f"IN (VALUES {ROWS})").replace(ROWS, rows)
             parameters += (value for row in statement.rows for value in row)
-        return connection.cursor().mogrify(self._adapt(text), parameters)
+        return connection.cursor().mogrify(
+            self._adapt(text), [self._escapes.escaped(each, connection) for each in parameters]
+        )
 
 
 def _messages(texts: Iterable[str]) -> Iterator[str]:
@@ -236,7 +244,7 @@ def _locking_begin(workspace: str | None) -> str:
     if workspace is None:
         locks = f"pg_advisory_xact_lock({_DATABASE_LOCK})"
     else:
-        number = zlib.crc32(workspace.encode()) >> 1
+        number = zlib.crc32(workspace.encode(errors="surrogatepass")) >> 1
         locks = f"pg_advisory_xact_lock_shared({_DATABASE_LOCK}), pg_advisory_xact_lock({_WORKSPACE_LOCKS}, {number})"
     timeout = "SET LOCAL idle_in_transaction_session_timeout = '60s'"  # a dead controller must not block others
     return f"BEGIN ISOLATION LEVEL READ COMMITTED; {timeout}; SELECT {locks}"

@@ -164,8 +164,8 @@ class Ledger:
 
     def documents(self, kind: str, prefix: str = "") -> list[Document]:
         """Return the documents of a kind whose names begin with `prefix`, ordered by name."""
-        condition = "AND kind = ? AND substr(name, 1, ?) = ?"
-        rows = sorted(self._select("name, body, version", "documents", condition, kind, len(prefix), prefix))
+        condition = "AND kind = ? AND substr(name, 1, length(?)) = ?"  # the database may count bytes, or escapes
+        rows = sorted(self._select("name, body, version", "documents", condition, kind, prefix, prefix))
         return [Document(kind, name, json.loads(body), version) for name, body, version in rows]
 
     def fetch(self, selection: Selection) -> Fetched:

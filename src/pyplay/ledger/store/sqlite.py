@@ -31,7 +31,7 @@ class Sqlite(Database):
     NOW = "((julianday('now') - 2440587.5) * 86400.0)"
     BYTES = "BLOB"
     CLUSTERED = "WITHOUT ROWID"
-    ERRORS = (sqlite3.Error, OSError)
+    ERRORS = (sqlite3.Error, OSError, UnicodeEncodeError)
 
     def exists(self) -> bool:
         """Whether the file exists, or may exist."""
@@ -92,6 +92,8 @@ class Sqlite(Database):
                     raise conflict()
 
     def _hint(self, error: Exception) -> str:
+        if isinstance(error, UnicodeEncodeError):
+            return "the name of the workspace, stack or host is not valid UTF-8; choose another"
         path = Path(self.location)
         if _is_disk_full(error, path.parent):
             return FULL_DISK
