@@ -36,12 +36,3 @@
     has: '\./t:\d+:(|\[\w\]|\w=\d)'
     lacks: '\./t:\d+:(|\[\w\]|\w=\d)'
     lines: '^again\.(diff|msg)'
-0.10.0:
-  - reason: lineinfile with backrefs creates no empty file.
-    case: '^lineinfile: (?=.*"backrefs")(?=.*"create")'
-    lacks: '\./n: .*|\./(n/)?t: (f .*|size=0|system\.posix_acl_access=\w+)'
-    lines: '^(check|first) status: ok for changed|^(check|first|again)\.(diff|msg)'
-  - reason: patch fails for a dest that the user may not write to.
-    case: '^patch: .*"dest"'
-    unchanged: true
-    lines: 'status: failed for (ok|changed) .*is not writable'

@@ -239,7 +239,7 @@ class Replacement:
         os.lseek(self.fd, 0, os.SEEK_SET)
         os.ftruncate(self.fd, 0)
         self.digest, self.size = None, 0
-        with files.open_to_read(path) as stream:
+        with open(path, "rb") as stream:
             copy_stream(stream, self)
 
     def _copy_for_checker(self) -> str:
