@@ -25,6 +25,8 @@ REMOVED_NAMES = {
     },
     "plugins ansible.plugins.lookup": {"read_ini"},
     "run ledger runs --json": {".operation", ".run", ".seen", ".seen.web1", ".who"},
+    # The file of that plan is private, so its old text takes --diff to be shown or hidden.
+    "run plan site.yml -e port=81 --prune --json --detailed-exitcode": {".hides_old_text"},
 }
 REPLACEMENTS = {"ledger runs": "runs applied", "rollout": "playset", "workspace list": "ledger workspaces"}
 """Each removed command, and the command that must have its options, exit codes and JSON keys."""

@@ -65,6 +65,7 @@ _RUNS = (  # in order, on the data of the first release
     ("site", "graph site.yml -e port=81 --format json"),
     ("site", "show change.plan --json"),
     ("site", "plan site.yml -e port=81 --prune --json --detailed-exitcode"),
+    ("site", "plan site.yml -e port=81 --json --diff"),
     ("site", "ledger list --json"),
     ("site", "ledger show */motd --json"),
     ("site", "runs applied --json"),
