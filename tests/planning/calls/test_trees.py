@@ -99,7 +99,7 @@ def test_the_only_diff_below_several_files_names_its_file(project):
     write_site(project, COPY)
     project.write({"there/d1/f1": "old"})
     assert "--- before" not in project("plan", "site.yml").out
-    (project.root / "there/d3/f3").chmod(0o600)
+    (project.root / "there/d3/f3").chmod(0o664)
     assert "--- before: there/d1/f1" in project("plan", "site.yml").out
 
 

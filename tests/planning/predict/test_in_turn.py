@@ -82,9 +82,9 @@ def test_only_a_strict_apply_stops_for_what_its_own_command_has_written(pyplay):
     assert pyplay("apply", *WORDS, "--auto-approve").code == 0
 
 
-def planned(pyplay, *tasks):
+def planned(pyplay, *tasks, options=()):
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
-    return pyplay("plan", *WORDS).out
+    return pyplay("plan", *WORDS, *options).out
 
 
 def test_the_text_that_wins_is_shown(pyplay):
@@ -95,8 +95,8 @@ def test_the_text_that_wins_is_shown(pyplay):
 def test_text_that_is_staged_in_a_temporary_file_is_shown(pyplay):
     stage = [{"tempfile": {}, "register": "made"}, {"copy": {"dest": "{{ made.path }}", "content": "staged"}}]
     install = {"copy": {"src": "{{ made.path }}", "dest": OLD, "remote_src": True}}
-    assert "content: staged" in planned(pyplay, *stage, install)
-    assert "staged" not in planned(pyplay, *stage, copy(NEW)).replace(str(pyplay.root), "")
+    assert "content: staged" in planned(pyplay, *stage, install, options=["--diff"])
+    assert "staged" not in planned(pyplay, *stage, copy(NEW), options=["--diff"]).replace(str(pyplay.root), "")
 
 
 @pytest.mark.long

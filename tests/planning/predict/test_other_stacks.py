@@ -69,6 +69,6 @@ def test_a_playbook_that_shares_a_file_shows_only_its_own_lines(pyplay):
     for name in ("one.yml", "two.yml"):
         assert pyplay("apply", *WORDS, name, "--auto-approve").code == 0
     pyplay.write({"one.yml": play(line("A={{ 'sesame' }}", no_log=True), line("C=1"))})
-    planned = pyplay("plan", *WORDS, "one.yml")
+    planned = pyplay("plan", *WORDS, "one.yml", "--diff")
     assert "+C=1" in planned.out
     assert "sesame" not in planned.out

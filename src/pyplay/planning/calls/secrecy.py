@@ -51,10 +51,15 @@ _MAX_LAYOUT_CHARS = 1 << 17  # a larger file has no diff, by default
 _LINE_DIGEST = re.compile(r"#(line|edit):")
 
 
+def has_credentials(text: str) -> bool:
+    """Whether `text` contains a login, as in a URL."""
+    return bool(_CREDENTIALS.search(text))
+
+
 def holds_secret(value: object, secrets: SecretTexts) -> bool:
     """Whether `value` contains a known secret, or a URL with credentials."""
     text = value if isinstance(value, str) else "\n".join(_texts(value))
-    return bool(_CREDENTIALS.search(text)) or secrets.mask(text) != text
+    return has_credentials(text) or secrets.mask(text) != text
 
 
 class Secrecy:

@@ -185,7 +185,7 @@ class PlannedItem:
             draft.effects.add_unlisted_files(step, args)
             self._probe.temporary_paths.add_work(self._item.task, args)
             draft.step = replace(step, irreversible=self._is_irreversible(step, args))
-        if draft.step is not None and not draft.step.is_idle:
+        if draft.step is not None:
             draft.step = await with_readable_files(with_shown_arguments(draft.step, self._item), self._probe)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
             self.signature = await signature_of(self._recorder, draft.step, self._remote)

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 def with_shown_arguments(step: Step, item: ItemRun) -> Step:
     """Return the finished `step` of `item` with its `shown_arguments`, `shown_keywords` and `no_log_options`."""
-    if step.private:
+    if step.private or step.is_idle:
         return step
     task = item.task
     if step.is_uncertain and step.arguments is None:

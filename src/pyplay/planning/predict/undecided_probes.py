@@ -97,13 +97,13 @@ async def with_readable_files(step: Step, probe: ItemProbe) -> Step:
     path = path_in(args)
     has_text = path.startswith("/") and not is_template(path) and not TEXT_OPTIONS.isdisjoint(args)
     files = probe.readable_files
-    if has_text and not (files or step.private) and can_ask_host(step, probe):
+    if has_text and not (files or step.private or step.is_idle) and can_ask_host(step, probe):
         with tolerating_errors(probe), suppress(ModeError):
             remote = extra_call(probe, probe.recorder.item.templar(), {}, diff=False).remote
             may_create = traits_of(step.action).whole_file or read_boolean(args.get("create")) is True
             stays_public = args.get("mode") is None or parse_mode(args["mode"], 0o644, directory=False) & stat.S_IROTH
             files = {path: bool(stays_public) and await is_world_readable(remote, path, may_create=may_create)}
-    return replace(step, readable_files=files)
+    return replace(step, readable_files=files) if files else step
 
 
 def extra_call(

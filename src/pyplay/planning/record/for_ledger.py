@@ -25,7 +25,7 @@ from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.model import ENVIRONMENT, SENT_FILES
-from pyplay.planning.calls.secrecy import Secrecy, holds_secret, without_diff
+from pyplay.planning.calls.secrecy import Secrecy, has_credentials, holds_secret, without_diff
 from pyplay.planning.drift.file_texts import SentText
 from pyplay.planning.model.read_only_tasks import leaves_nothing
 from pyplay.planning.model.steps import only_changes_caches
@@ -65,7 +65,8 @@ def naming_fields(item: ItemRun, key: str, route: JsonObject) -> dict[str, Any]:
         "secret": holds_secret([task.address, task.label, key, route], secrets),
         **_title_and_notifications(item),
     }
-    if fields["secret"] and not fields.get("title") and not isinstance(task.name, Secret):
+    is_public_name = not (isinstance(task.name, Secret) or has_credentials(task.label))
+    if fields["secret"] and not fields.get("title") and is_public_name:
         fields["title"] = str.__str__(task.label)  # the address will be hidden, but this name is safe to show
     return fields
 

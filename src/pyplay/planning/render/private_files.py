@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.model import is_open_to_others
 
@@ -16,8 +17,6 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Plan, Step
-
-_FILE_OPTIONS = frozenset({"dest", "path", "job"})
 
 
 def private_steps(plan: Plan) -> set[int]:
@@ -44,9 +43,11 @@ def _becomes_private(resource: Resource) -> bool:
 
 def _writes_private_file(step: Step, restricted: Collection[tuple[str, str]]) -> bool:
     if not step.readable_files:  # the host has not been asked, or the task has no file
-        traits = traits_of(step.action)
-        names_file = not _FILE_OPTIONS.isdisjoint(step.arguments or step.shown_arguments or ())
-        return traits.whole_file or traits.edits_file or (names_file and not step.on_device)
+        traits = traits_of(step.action.removeprefix(HANDED_OVER_PREFIX))
+        if traits.name:
+            return traits.whole_file or traits.edits_file or traits.name == "cron"
+        args = step.arguments or step.shown_arguments or {}
+        return ("dest" in args or "path" in args) and not step.on_device
     if not all(step.readable_files.values()):
         return True
     files = map(PurePosixPath, step.readable_files if restricted else ())
