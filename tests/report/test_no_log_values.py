@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import getpass
 import hashlib
 import json
+import platform
 
 import pytest
 
@@ -100,10 +102,17 @@ def test_the_value_is_masked_whichever_module_provides_it(pyplay, task, variable
     assert (pyplay.root / "a.conf").read_text() == f"rack-0417 join={TOKEN}\n"
 
 
-def test_a_path_that_is_loaded_under_no_log_stays_visible(pyplay):
-    write(pyplay, LOAD | {"no_log": True}, copy("{{ home }} {{ hook }}"))
-    pyplay.write({"join.yml": "{home: /srv/shop2/etc, hook: /hooks/T04/9fQ2x}"})
-    assert "+/srv/shop2/etc ********" in output(pyplay, "plan", "site.yml")
+def test_a_path_or_a_setting_that_is_loaded_under_no_log_stays_visible(pyplay):
+    write(pyplay, LOAD | {"no_log": True}, copy("{{ home }} {{ stage }} {{ hook }} {{ db_pw }}"))
+    pyplay.write({"join.yml": "{home: /srv/shop2/etc, stage: production, hook: /hooks/T04/9fQ2x, db_pw: swordfish}"})
+    assert "+/srv/shop2/etc production ******** ********" in output(pyplay, "plan", "site.yml")
+
+
+def test_of_the_facts_of_setup_only_those_that_users_provide_are_masked(pyplay):
+    setup = {"setup": {"fact_path": "{{ playbook_dir }}/facts"}, "no_log": True}
+    write(pyplay, setup, copy("{{ ansible_facts.kernel }} {{ ansible_local.app.code }}"))
+    pyplay.write({"facts/app.fact": json.dumps({"code": TOKEN})})
+    assert f"+{platform.release()} ********" in output(pyplay, "plan", "site.yml")
 
 
 @pytest.mark.parametrize("source", ["no_log", "vault"])
@@ -140,6 +149,17 @@ def test_an_undo_restores_what_a_no_log_task_replaces_but_not_what_it_deletes(py
     assert ("cannot be undone" in output(pyplay, *APPLY)) != is_restored
     assert pyplay("undo", "last", "--auto-approve").code == (0 if is_restored else 2)
     assert (key.exists() and TOKEN in key.read_text()) == is_restored
+
+
+def test_an_undo_restores_the_authorized_key_that_a_no_log_task_has_replaced(pyplay):
+    old, new = (f"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI{letter * 43} {letter}\n" for letter in "AB")
+    options = {"user": getpass.getuser(), "path": "{{ playbook_dir }}/keys", "manage_dir": False, "exclusive": True}
+    write(pyplay, {"ansible.posix.authorized_key": options | {"key": new}, "no_log": True}, hosts="a")
+    pyplay.write({"keys": old})
+    output(pyplay, *APPLY)
+    assert (pyplay.root / "keys").read_text() == new
+    output(pyplay, "undo", "last", "--auto-approve")
+    assert (pyplay.root / "keys").read_text() == old
 
 
 def test_a_variable_that_is_registered_again_is_no_secret(pyplay):

@@ -16,8 +16,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Computed, Trusted
 from pyplay.base.source.vault import Secret, as_secret
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import Repeat
-from pyplay.language.templating.secrecy.hidden import FACTS
+from pyplay.language.templating.secrecy.hidden import FACTS, LOADED
 from pyplay.language.templating.secrets import Derived, SecretTexts
 from pyplay.language.variables.store import strip_fact_prefixes
 
@@ -30,6 +31,9 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
 
 _INTERPRETER = "discovered_interpreter_python"
+# These modules, and `setup`, describe the machine. `no_log` only shortens their output.
+_SURVEYS = ("hostname", "mount_facts", "package_facts", "service_facts")
+_FACTS_FROM_USERS = frozenset({"ansible_env", "ansible_local"})
 _NAMES_OF_VARIABLES = ("ansible_loop_var", "ansible_index_var")
 
 
@@ -48,17 +52,22 @@ def marked_as_secret(value: Any) -> Any:
     return as_secret(value)
 
 
-def _names_set_by(result: TaskResult) -> set[str]:
-    names = {*filter(None, [result.register]), *(result.register_vars or ())}
-    for by_host in result.store.values():
-        names.update(name for values in by_host.values() for name in values)
-    for host in result.add_hosts:
-        names.update(host.get("host_vars") or ())
-    facts = {name for values in result.store.get("facts", {}).values() for name in strip_fact_prefixes(values)}
-    facts.discard(_INTERPRETER)  # whichever task comes first brings it along
+def _names_set_by(task: Task, result: TaskResult) -> set[str]:
+    def names_in(layer: str) -> set[str]:
+        # Whichever task comes first brings the interpreter along.
+        return {name for values in result.store.get(layer, {}).values() for name in values} - {_INTERPRETER}
+
+    traits = traits_of(task.resolved_action)
+    facts = names_in("facts")
+    if traits.gathers_facts or traits.name in _SURVEYS:
+        facts &= _FACTS_FROM_USERS
+    loaded = facts | names_in("include_vars")
+    loaded.update(name for host in result.add_hosts for name in host.get("host_vars") or ())
+    names = {*filter(None, [result.register]), *(result.register_vars or ()), *names_in("set_facts"), *loaded}
+    names.update(f"{LOADED}.{name}" for name in loaded - names_in("set_facts"))
     if facts:
-        names.update((FACTS, *(f"{FACTS}.{name}" for name in facts)))
-    return names - {_INTERPRETER}
+        names.update((FACTS, *(f"{FACTS}.{name}" for name in strip_fact_prefixes(dict.fromkeys(facts)))))
+    return names
 
 
 class HiddenValues:
@@ -72,12 +81,12 @@ class HiddenValues:
         self._secrets.hidden_names = frozenset()
         self._hosts: defaultdict[str, set[str]] = defaultdict(set)  # by variable
 
-    def note(self, result: TaskResult) -> None:
+    def note(self, task: Task, result: TaskResult) -> None:
         """Note the variables that `result` sets. One that is set again without `no_log` is no longer hidden."""
         self._note_new_names(result)
         if not (result.private or self._hosts):
             return
-        names = _names_set_by(result)
+        names = _names_set_by(task, result)
         for name in names:
             if result.private:
                 self._hosts[name].add(result.host)

@@ -64,7 +64,7 @@ class Results:
         hosts = (result.host, *(host for host in sharers if host != result.host))
         result = self._context.changes.take(result)
         if task.repeat is None:
-            self._context.hidden_values.note(result)
+            self._context.hidden_values.note(task, result)
         elif self._batch.secrecy.hides(task, result.result):
             result = replace(result, private=True)
         if result.notify and result.changed and not result.failed:

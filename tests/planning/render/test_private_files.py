@@ -14,6 +14,7 @@ COMMAND = {"name": "Ask", "shell": "echo $((1 + 1))", "register": "answer"}
 COPY = {"copy": {"dest": FILE, "content": "canary-new\n"}}
 EDIT = {"lineinfile": {"path": FILE, "line": "canary-new"}}
 CREATE = {"copy": {"dest": NEW_FILE, "content": "canary-new\n"}}
+RECURSE = {"file": {"path": "{{ playbook_dir }}/etc", "mode": "o-r", "recurse": True}}
 OWN_MODULE = """#!/usr/bin/python3
 # WANT_JSON
 import json, sys
@@ -49,7 +50,7 @@ TASKS = {
     "copy": [COPY],
     "lineinfile": [EDIT],
     "blockinfile": [{"blockinfile": {"path": FILE, "block": "canary-new"}}],
-    "replace": [{"replace": {"path": FILE, "regexp": "old", "replace": "canary-new"}}],
+    "replace": [{"replace": {"path": FILE, "regexp": "canary-old", "replace": "canary-new"}}],
     "after a command": [COMMAND, EDIT],
     "undecided": [COMMAND, EDIT | {"when": "answer.stdout == '2'"}],
     "partly unknown": [COMMAND, with_options(EDIT, line="canary-new {{ answer.stdout }}")],
@@ -74,6 +75,14 @@ def test_the_text_is_shown_if_the_file_is_world_readable_or_with_diff(pyplay, na
         pytest.param([with_options(CREATE, mode="0600")], {}, id="new"),
         pytest.param([COPY], {"directory_mode": 0o750}, id="in a private directory"),
         pytest.param([CREATE, {"file": {"path": NEW_FILE, "mode": "0600"}}], {}, id="restricted by a later task"),
+        pytest.param([CREATE, {"file": {"path": NEW_FILE, "mode": "go-rwx"}}], {}, id="by a symbolic mode"),
+        pytest.param([CREATE, RECURSE], {}, id="by a recursive mode"),
+        pytest.param([CREATE, RECURSE], {"mode": 0o640, "directory_mode": 0o751}, id="by one that changes nothing yet"),
+        pytest.param(
+            [COMMAND, with_options(CREATE, dest="{{ playbook_dir }}/etc/made/conf", mode="0644")],
+            {},
+            id="in a directory that a command makes",
+        ),
         pytest.param([{"file": {"path": "{{ playbook_dir }}/etc", "mode": "0700"}}, COPY], {}, id="by an earlier one"),
         pytest.param([COMMAND, with_options(EDIT, path=NEW_FILE)], {}, id="made by a command"),
         pytest.param([COMMAND, with_options(COPY, dest="/{{ answer.stdout }}")], {}, id="at an unknown path"),
@@ -90,7 +99,8 @@ def test_a_file_is_private_unless_it_is_known_to_be_world_readable(pyplay, tasks
 
 def test_a_new_file_in_a_new_directory_is_shown(pyplay):
     directory = {"file": {"path": "{{ playbook_dir }}/etc/app", "state": "directory"}}
-    write(pyplay, COMMAND, directory, with_options(CREATE, dest="{{ playbook_dir }}/etc/app/conf"))
+    path = "{{ playbook_dir }}/etc/app/conf"
+    write(pyplay, COMMAND, directory, with_options(CREATE, dest=path), {"file": {"path": path, "mode": "+x"}})
     assert "+canary-new" in output(pyplay, "plan", "site.yml")
 
 

@@ -564,7 +564,7 @@ def _check_location(text: str, source: str) -> None:
     from pyplay.base.config.connection_strings import is_mistyped  # noqa: PLC0415  # keeps start-up fast
 
     if is_mistyped(text):
-        hint = "variables are not expanded in it; if it is the path of a ledger, start it with ./"
+        hint = "variables are not expanded in it; start the path of a ledger with ./, or with ~/ in place of $HOME/"
         raise InvalidValueError(source, "a URL of the form postgresql://USER@HOST/DATABASE", "", hint)
 
 

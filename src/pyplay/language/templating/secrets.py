@@ -21,6 +21,7 @@ from pyplay.base.source.text import Trusted
 from pyplay.language.templating.secrecy import exact, forms, hidden, index, short
 from pyplay.language.templating.secrecy.public_names import PublicNames
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.remote.module_utils.secret_names import may_be_secret
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -144,7 +145,8 @@ class SecretTexts:
         """Add the texts in the `value` of the variable `name`, which is one of the `hidden_names`."""
         if id(value) not in self._hidden_values and not hidden.IS_UNSHOWN.get():
             self._hidden_values[id(value)] = value
-            for text in hidden.hidden_texts(name, value):
+            is_member = f"{hidden.LOADED}.{name}" in self.hidden_names and not may_be_secret(name)
+            for text in hidden.hidden_texts(name, value, depth=int(is_member)):
                 self.add(Hidden(text))
 
     def _is_known(self, secret: str, rank: int) -> bool:

@@ -161,7 +161,8 @@ class Secrecy:
         names = set(kind_of(resource.id.kind).secret)  # the attributes that are always secret for this kind
         if self._private:
             names |= {*before, *after} - {"type"}
-            if resource.change is Change.REMOVE:  # the task may be there to destroy a secret
+            # The task may be there to destroy a secret. A public key is none, and without it users are locked out.
+            if resource.change is Change.REMOVE and resource.id.kind != "authorized_key":
                 resource = replace(resource, kept=without_text(resource.kept))
         elif reveals_secret([*before.values(), *after.values()]):
             names |= {name for name in (*before, *after) if reveals_secret([before.get(name), after.get(name)])}

@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.language.playbook.model import Task
 
-TEXT_OPTIONS = frozenset({"content", "line", "value", "values", "block", "replace", "job"})
-"""The options of a module that hold text for its file."""
+TEXT_OPTIONS = frozenset({"content", "line", "value", "values", "block", "replace", "regexp", "search_string", "job"})
+"""The options of a module that hold text of its file."""
 
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""

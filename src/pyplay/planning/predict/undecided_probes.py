@@ -9,7 +9,6 @@ effects.
 
 from __future__ import annotations
 
-import stat
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, cast
 
@@ -26,7 +25,7 @@ from pyplay.planning.model.forecast import ABSENT, SILENT, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Call
 from pyplay.planning.model.traits import TEXT_OPTIONS, paths_to_follow
 from pyplay.planning.model.values import to_stored
-from pyplay.remote.module_utils.modes import ModeError, parse_mode
+from pyplay.remote.module_utils.readability import keeps_readable
 from pyplay.report.secret_files import path_in
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
@@ -98,11 +97,11 @@ async def with_readable_files(step: Step, probe: ItemProbe) -> Step:
     has_text = path.startswith("/") and not is_template(path) and not TEXT_OPTIONS.isdisjoint(args)
     files = probe.readable_files
     if has_text and not (files or step.private or step.is_idle) and can_ask_host(step, probe):
-        with tolerating_errors(probe), suppress(ModeError):
+        with tolerating_errors(probe):
             remote = extra_call(probe, probe.recorder.item.templar(), {}, diff=False).remote
             may_create = traits_of(step.action).whole_file or read_boolean(args.get("create")) is True
-            stays_public = args.get("mode") is None or parse_mode(args["mode"], 0o644, directory=False) & stat.S_IROTH
-            files = {path: bool(stays_public) and await is_world_readable(remote, path, may_create=may_create)}
+            stays_public = keeps_readable(args.get("mode"))
+            files = {path: stays_public and await is_world_readable(remote, path, may_create=may_create)}
     return replace(step, readable_files=files) if files else step
 
 

@@ -10,10 +10,11 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.resources.model import is_open_to_others
+from pyplay.ledger.resources.model import Change, is_open_to_others
+from pyplay.remote.module_utils.readability import keeps_readable
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Iterable
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Plan, Step
@@ -24,21 +25,34 @@ def private_steps(plan: Plan) -> set[int]:
     private: set[int] = set()
     distinct_steps = {tuple(map(id, host.steps)): host.steps for host in plan.hosts.values()}
     for steps in distinct_steps.values():
-        # Another task may restrict a file or its directory, before or after the task that writes the text.
-        restricted = {
-            (step.scope, resource.id.identity)
-            for step in steps
-            for resource in (*step.resources, *step.preview)
-            if _becomes_private(resource)
-        }
+        restricted = _restricted_paths(steps)
         private.update(id(step) for step in steps if _writes_private_file(step, restricted))
     return private
 
 
-def _becomes_private(resource: Resource) -> bool:
-    if resource.id.kind != "path" or not resource.changes or "mode" not in (resource.after or ()):
-        return False
-    return not is_open_to_others({**(resource.before or {}), **(resource.after or {})})
+def _restricted_paths(steps: Iterable[Step]) -> set[tuple[str, str]]:
+    """Return the scope and name of each path that `steps` may restrict, before or after a task writes text there."""
+    restricted: set[tuple[str, str]] = set()
+    missing: set[tuple[str, str]] = set()
+    created: set[tuple[str, str]] = set()
+    for step in steps:
+        for resource in (*step.resources, *step.preview):
+            missing.update((step.scope, need.identity) for need in resource.missing if need.kind == "path")
+            if resource.id.kind == "path" and _may_restrict(step, resource):
+                restricted.add((step.scope, resource.id.identity))
+            elif resource.id.kind == "path" and resource.change is Change.CREATE:
+                created.add((step.scope, resource.id.identity))
+    return restricted | (missing - created)  # a package or a command may create a directory with any mode
+
+
+def _may_restrict(step: Step, path: Resource) -> bool:
+    args = step.arguments or step.shown_arguments or {}
+    if args.get("recurse") and not keeps_readable(args.get("mode")):  # it also reaches the files that are yet to come
+        return True
+    if "mode" in path.unknown:
+        return not step.readable_files.get(path.id.identity)
+    sets_mode = path.changes and "mode" in (path.after or ())
+    return sets_mode and not is_open_to_others({**(path.before or {}), **(path.after or {})})
 
 
 def _writes_private_file(step: Step, restricted: Collection[tuple[str, str]]) -> bool:

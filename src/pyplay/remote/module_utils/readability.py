@@ -28,6 +28,14 @@ def _directory_barriers(path: str) -> list:
     return barriers
 
 
+def keeps_readable(new_mode: object, mode: int = 0o644) -> bool:
+    """Whether every user can read a file with `mode` once a task has applied its option `new_mode`."""
+    try:
+        return bool((mode if new_mode is None else modes.parse_mode(new_mode, mode, False)) & stat.S_IROTH)
+    except modes.ModeError:
+        return False
+
+
 def barrier_of(path: str, new_mode: object = None) -> str:
     """Return the barrier of a file, or "" if it is world-readable both now and with the option `new_mode`."""
     if not os.path.isabs(path):  # such as the crontab of a user
@@ -35,10 +43,9 @@ def barrier_of(path: str, new_mode: object = None) -> str:
     try:
         exists = os.path.exists(path)
         mode = os.stat(path).st_mode if exists else 0o666 & ~modes.current_umask()
-        later_mode = mode if new_mode is None else modes.parse_mode(new_mode, mode, False)
-    except (OSError, modes.ModeError):
+    except OSError:
         return OWN_MODE
-    if not later_mode & stat.S_IROTH or (exists and not mode & stat.S_IROTH):
+    if not keeps_readable(new_mode, mode) or (exists and not mode & stat.S_IROTH):
         return OWN_MODE
     return next(iter(_directory_barriers(os.path.realpath(path))), "")
 

@@ -20,6 +20,8 @@ IS_UNSHOWN: ContextVar[bool] = ContextVar("is_unshown", default=False)
 """Whether nothing shows what templates read now, as in a condition or a task with `no_log`."""
 
 FACTS = "ansible_facts"
+LOADED = "loaded"
+"""`loaded.NAME` among the hidden names means that NAME came with others, as from a file, and so may be a setting."""
 
 _MAX_DEPTH = 20
 _MAX_NUMBER = 1 << 128
