@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files, foresight
+from pyplay.remote.module_utils import check_mode_predictions, files
 from pyplay.remote.module_utils.module import missing_path
 from pyplay.remote.module_utils.packaging import openpgp
 
@@ -143,7 +143,7 @@ def run(module):
     if args["state"] == "present" and data is None and args["keyserver"] is None:
         data, origin = load_key(module)
         text = "the key %s is not installed; provide it with data, file, url or keyserver" % wanted_id
-        if data is None and not foresight.only_warns(module, "fail: " + text):
+        if data is None and not check_mode_predictions.only_warns(module, "fail: " + text):
             module.fail(text, **result)
     if module.check_mode:
         return result

@@ -15,10 +15,10 @@ import stat
 
 from pyplay.remote.module_utils import (
     channel,
+    check_mode_predictions,
     copies,
     file_attributes,
     files,
-    foresight,
     labels,
     links,
     modes,
@@ -239,7 +239,7 @@ def put_file(module, source, path, wanted, directory=None, if_written=None):
         result["diff"] = [content_diff(module, source, access_path, shown_path, regular)]
     if args["_unmet_checksum"]:
         text = "the source has the checksum %s, not %s" % (source.checksum, args["_unmet_checksum"])
-        if not foresight.only_warns(module, "fail: " + text):
+        if not check_mode_predictions.only_warns(module, "fail: " + text):
             module.fail(text, expected_checksum=args["_unmet_checksum"], diff=result.get("diff", []))
     if module.check_mode:
         changes = _predict_attributes(path, wanted)

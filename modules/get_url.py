@@ -6,11 +6,11 @@ import re
 import time
 
 from pyplay.remote.module_utils import (
+    check_mode_predictions,
     copies,
     download_names,
     file_attributes,
     files,
-    foresight,
     phrases,
     replacing,
     urls,
@@ -291,11 +291,11 @@ def store(module, result, response, dest, expected):
             fail(module, result, "Destination %s does not exist" % parent, lacks=("path", parent))
         if digest and digest.hexdigest() != expected[1]:
             text = phrases.WRONG_CHECKSUM % (args["url"], expected[1]) + " it was %s." % digest.hexdigest()
-            if not foresight.only_warns(module, "fail: " + text):
+            if not check_mode_predictions.only_warns(module, "fail: " + text):
                 fail(module, result, text)
         is_http = args["url"].lower().startswith("http")  # in check mode, ansible-core sees only the headers
         if result["checksum_dest"] == new.checksum and not (
-            is_http and foresight.only_warns(module, "find the same content")
+            is_http and check_mode_predictions.only_warns(module, "find the same content")
         ):
             result["md5sum"] = files.md5_or_none(dest)
             return

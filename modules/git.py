@@ -11,9 +11,9 @@ import shlex
 import shutil
 
 from pyplay.remote.module_utils import (
+    check_mode_predictions,
     copies,
     files,
-    foresight,
     git_revisions,
     parents,
     phrases,
@@ -451,7 +451,7 @@ def protect_local_commits(repository, revision, result):
         if repository.has_local_commits(reference, revision.commit):
             text = "local commits will be lost from %s in %s: push them, put them on another branch, or set force"
             text %= (reference, repository.dest)
-            if not foresight.only_warns(repository.module, "fail: " + text):
+            if not check_mode_predictions.only_warns(repository.module, "fail: " + text):
                 repository.module.fail(text, **result)
 
 
@@ -503,7 +503,7 @@ def write_archive(repository, result):
         if not args["update"] and repository.module.terms is None:
             result["changed"] = True  # as in ansible-core, which does not look at the archive
         elif not (result["changed"] or os.path.exists(path)):
-            result["changed"] = not foresight.only_warns(repository.module, "write the archive " + path)
+            result["changed"] = not check_mode_predictions.only_warns(repository.module, "write the archive " + path)
         return
     scratch_file = os.path.join(scratch.directory(), "archive" + ending)
     arguments = ["archive", "--format=" + ending[1:], "--output=" + scratch_file]
@@ -528,7 +528,9 @@ def move_git_dir(repository, result):
     pins = [repository.pin, pinning.Pin(old), pinning.Pin(repository.args["separate_git_dir"])]
     if pins[1].is_shared_below() or any(pin.shared or pin.swappable for pin in pins):
         module.fail("cannot move %s to %s safely, as another user can redirect them: run as that user" % (old, new))
-    is_hidden = repository.args["update"] and foresight.only_warns(module, "move the git directory to " + new)
+    is_hidden = repository.args["update"] and check_mode_predictions.only_warns(
+        module, "move the git directory to " + new
+    )
     result["changed"] = not is_hidden
     if module.check_mode:
         return
@@ -553,7 +555,7 @@ def update(repository, result):
         text = phrases.LOCAL_MODIFICATIONS % repository.dest
         if not args["force"]:
             module.fail(text + " (force=no). Commit or stash them, or set force to discard them", **result)
-        dirty = not foresight.only_warns(module, "discard the local modifications in " + repository.dest)
+        dirty = not check_mode_predictions.only_warns(module, "discard the local modifications in " + repository.dest)
         result.update({"msg": text} if dirty else {})
     url = repository.ask("config", "--get", "remote.%s.url" % args["remote"])
     if not url:
@@ -589,7 +591,7 @@ def create(repository, result):
     args = repository.args
     if repository.is_directory() and os.listdir(repository.pin.name):
         text = "%s already exists and is not an empty directory" % repository.dest
-        if not foresight.only_warns(repository.module, "fail: " + text):
+        if not check_mode_predictions.only_warns(repository.module, "fail: " + text):
             repository.module.fail(text, rc=128, stdout="", stderr=text, **result)  # as if git had refused
     revision = repository.choose_revision()
     repository.require(revision, result)

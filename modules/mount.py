@@ -4,7 +4,7 @@ import contextlib
 import os
 import re
 
-from pyplay.remote.module_utils import copies, files, foresight, parents, phrases, pinning, replacing
+from pyplay.remote.module_utils import check_mode_predictions, copies, files, parents, phrases, pinning, replacing
 
 TRAITS = {
     "collection": "ansible.posix",
@@ -353,7 +353,7 @@ def run(module):
         task.ensure_unmounted()
     elif state == "remounted":
         text = "%s is not mounted" % args["path"]
-        if task.mounted is None and not foresight.only_warns(module, "fail: " + text):
+        if task.mounted is None and not check_mode_predictions.only_warns(module, "fail: " + text):
             module.fail(text)
         task.result["changed"] = True
         if not module.check_mode:

@@ -5,7 +5,7 @@ import re
 import shlex
 import sys
 
-from pyplay.remote.module_utils import foresight
+from pyplay.remote.module_utils import check_mode_predictions
 
 TRAITS = {
     "touches": {"writes": ("virtualenv",), "reads": ("requirements", "chdir"), "parents": True, "database": "packages"},
@@ -293,12 +293,14 @@ def predict_change(pip, argv, names, installed):
         return None
     if args["state"] == "forcereinstall":
         is_plain = not args["extra_args"] and not always_reinstalls(args)
-        return not (is_plain and foresight.only_warns(pip.module, "install the packages"))
+        return not (is_plain and check_mode_predictions.only_warns(pip.module, "install the packages"))
     if args["state"] == "absent":
         is_installed = any(is_met(name, installed, any_version=True) is not False for name in names)
         if is_installed and all(is_met(name, installed) is False for name in names) and not args["extra_args"]:
-            return not foresight.only_warns(pip.module, "remove another version")
-        return is_installed or bool(args["extra_args"] and foresight.only_warns(pip.module, "find nothing to remove"))
+            return not check_mode_predictions.only_warns(pip.module, "remove another version")
+        return is_installed or bool(
+            args["extra_args"] and check_mode_predictions.only_warns(pip.module, "find nothing to remove")
+        )
     met = [is_met(name, installed) for name in names]
     if None in met or args["extra_args"]:
         return None

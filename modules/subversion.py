@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import foresight, pinning
+from pyplay.remote.module_utils import check_mode_predictions, pinning
 
 TRAITS = {
     "touches": {
@@ -176,7 +176,7 @@ def create(svn, module):
     """Check out or export to a destination that does not exist yet."""
     args = module.args
     if not args["export"] and not args["checkout"]:
-        return {"changed": foresight.only_warns(module, "check nothing out")}
+        return {"changed": check_mode_predictions.only_warns(module, "check nothing out")}
     if module.check_mode:
         return {"changed": True}
     if args["export"]:
@@ -200,7 +200,9 @@ def refresh(svn, module):
         if dirty and not args["force"]:
             module.fail("there are local changes in %s (set force to discard them)" % svn.dest)
         is_newer = revision_number(wanted) > revision_number(current)
-        changed = is_newer or ((behind or dirty) and not foresight.only_warns(module, "change the working copy"))
+        changed = is_newer or (
+            (behind or dirty) and not check_mode_predictions.only_warns(module, "change the working copy")
+        )
         return {"changed": changed, "before": current, "after": wanted}
     before = svn.revision_and_url()
     files_changed = False

@@ -9,11 +9,11 @@ import tempfile
 from pyplay.remote.module_utils import (
     account_programs,
     accounts,
+    check_mode_predictions,
     copies,
     directories,
     file_attributes,
     files,
-    foresight,
     kept_files,
     labels,
     parents,
@@ -227,7 +227,9 @@ def create(account):
     args = account.args
     named = [str(name).strip() for name in [args["group"] or ""] + (args["groups"] or [])]
     missing = [name for name in named if name and accounts.find_group(name, args["local"]) is None]
-    if missing and foresight.only_warns(account.module, "fail, unless an earlier task creates the group " + missing[0]):
+    if missing and check_mode_predictions.only_warns(
+        account.module, "fail, unless an earlier task creates the group " + missing[0]
+    ):
         account.changed = True
         return
     change = {key: args[key] for key in ("comment", "home", "shell", "seuser", "login_class", "expires")}

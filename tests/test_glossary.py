@@ -36,7 +36,8 @@ def private_terms(source, words):
 @pytest.mark.long
 def test_every_term_is_in_a_glossary():
     words = glossary_words()
-    files = [file for package in ("planning", "ledger") for file in (ROOT / "src/pyplay" / package).rglob("*.py")]
+    packages = "planning", "removal", "lifecycle", "recording", "inspection", "calls", "plan", "ledger"
+    files = [file for package in packages for file in (ROOT / "src/pyplay" / package).rglob("*.py")]
     terms = {str(file.relative_to(ROOT)): private_terms(file.read_text(), words) for file in files}
     assert {file: private for file, private in terms.items() if private} == {}
 

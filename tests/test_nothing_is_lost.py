@@ -182,9 +182,9 @@ PLACES = [
     Place("the resources of another project in a shared ledger", OURS, "",
           "test_a_second_project_cannot_use_the_stack"),
     # On the controller
-    Place("the file of plan --out", NAMED, "planning/file/archive.py", "test_only_a_plan_is_replaced"),
+    Place("the file of plan --out", NAMED, "plan/file/archive.py", "test_only_a_plan_is_replaced"),
     Place("the key file", OURS, "", "test_the_key_is_made_once_and_may_be_given_as_a_variable"),
-    Place("entries, by ledger forget, own and mv", NAMED, "planning/edit/editing.py"),
+    Place("entries, by ledger forget, own and mv", NAMED, "recording/edit/editing.py"),
     Place("the destination of a fetch, or the file of a password lookup", NAMED,
           "tasks/actions/fetch.py plugins/tasks/action_host.py plugins/api/connection_programs.py "
           "language/templating/lookups/password.py"),

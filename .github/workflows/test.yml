@@ -53,4 +53,4 @@ jobs:
           python-version: ${{ matrix.python }}
           allow-prereleases: true
       - run: make demo
-      - run: make test TESTS="$(echo tests/{base,scheduler,language/{inventory,playbook,variables},planning/{model,file,render,snapshot}})"
+      - run: make test TESTS="$(echo tests/{base,scheduler,language/{inventory,playbook,variables},plan})"

@@ -193,9 +193,20 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + "    - ansible.builtin.stat: {path: /}\n")
     ours = [name for name in imported("-i", "localhost,", "-c", "local", str(path)) if name.startswith("pyplay.")]
-    choose_the_mode = ("", ".lifecycle", ".lifecycle.modes", ".lifecycle.plain_mode")
-    ours = set(ours) - {f"pyplay.planning{name}" for name in choose_the_mode}
-    assert not [name for name in ours if {"plan", "planning", "unknowns", "resources", "ledger"} & set(name.split("."))]
+    choose_the_mode = {"pyplay.lifecycle", "pyplay.lifecycle.modes", "pyplay.lifecycle.plain_mode"}
+    packages = {
+        "plan",
+        "planning",
+        "removal",
+        "lifecycle",
+        "recording",
+        "inspection",
+        "unknowns",
+        "resources",
+        "ledger",
+    }
+    ours = set(ours) - choose_the_mode
+    assert not [name for name in ours if packages & set(name.split(".")) or name.startswith("pyplay.calls")]
 
 
 @pytest.mark.long
@@ -204,7 +215,7 @@ def test_only_a_recorded_run_loads_the_recording_code(tmp_path: Path, monkeypatc
     monkeypatch.setenv("PYPLAY_KEY_FILE", str(tmp_path / "key"))
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + f"    - ansible.builtin.copy: {{content: hello, dest: {tmp_path}/greeting}}\n")
-    recording = {"pyplay.planning.calls.examine", "pyplay.planning.model.steps", "pyplay.ledger.claims"}
+    recording = {"pyplay.calls.examine", "pyplay.plan.model.steps", "pyplay.ledger.claims"}
     assert not recording & imported("-i", "localhost,", "-c", "local", str(path))
     monkeypatch.setenv("PYPLAY_LEDGER", "always")
     assert recording <= imported("-i", "localhost,", "-c", "local", str(path))

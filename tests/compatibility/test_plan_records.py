@@ -8,8 +8,8 @@ from pathlib import Path
 
 from public_surface import parse
 
-from pyplay.planning.model.codec import encode
-from pyplay.planning.model.records import RECORDS, stored_name
+from pyplay.plan.model.codec import encode
+from pyplay.plan.model.records import RECORDS, stored_name
 
 RELEASED = parse(Path(__file__).with_name("plan_records.txt").read_text())
 

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from ledger_rows import FILE, machine_identity, report
 
+from pyplay.inspection.state_reader import StateReader
 from pyplay.ledger import intents
-from pyplay.planning.drift.state_reader import StateReader
-from pyplay.planning.record.attachments import Attachments, LedgerNotes
-from pyplay.planning.record.ledger_recorder import LedgerRecorder
+from pyplay.recording.controller.ledger_recorder import LedgerRecorder
+from pyplay.recording.worker.attachments import Attachments, LedgerNotes
 from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:

@@ -20,7 +20,7 @@ import pytest
 from tests.support.attacker import NOBODY, SWAP_ALL, attack
 
 from pyplay.remote.module_utils.module import call
-from pyplay.remote.module_utils.undo import take_back
+from pyplay.remote.module_utils.undo import revert
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -266,7 +266,7 @@ def test_a_checkout_is_swapped_while_its_removal_is_checked(
     wrapper.chmod(0o755)
     monkeypatch.setenv("PATH", f"{wrapper.parent}:{os.environ['PATH']}")
     item = {"kind": "checkout", "id": str(dest), "applied": {"commit": commit}, "kept": {}}
-    [answer] = call(take_back.run, take_back.OPTIONS, {"items": [item]})["answers"]
+    [answer] = call(revert.run, revert.OPTIONS, {"items": [item]})["answers"]
     assert (site.lair / "app.moved/precious").exists()
     assert not (site.place / "ran").exists()
     assert "root does not follow the link" in answer["quote"]

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from pyplay.remote.module_utils.module import call
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
-from pyplay.remote.module_utils.undo import edits, take_back
+from pyplay.remote.module_utils.undo import edits, revert
 from pyplay.remote.module_utils.undo.packing import pack
 
 NAMES = st.lists(st.sampled_from("ab"), min_size=1, max_size=3).map("/".join)
@@ -23,7 +23,7 @@ FILE = {"type": "file", "content": hashlib.sha1(b"ours", usedforsecurity=False).
 
 
 def statuses(items: list[dict], *, check: bool) -> list[str]:
-    result = call(take_back.run, take_back.OPTIONS, {"items": items, "_ansible_check_mode": check})
+    result = call(revert.run, revert.OPTIONS, {"items": items, "_ansible_check_mode": check})
     return [answer["status"] for answer in result["answers"]]
 
 
@@ -75,7 +75,7 @@ def test_a_user_restores_all_but_the_owner_that_only_root_can_set():
         os.seteuid(NOBODY)
         try:
             path.write_text("ours")
-            [answer] = call(take_back.run, take_back.OPTIONS, {"items": [item]})["answers"]
+            [answer] = call(revert.run, revert.OPTIONS, {"items": [item]})["answers"]
         finally:
             os.seteuid(0)
             os.setegid(0)

@@ -32,12 +32,12 @@ VICTIMS = ("controller", "worker", "runner", "all")
 NAMES = [f"{kind}{number}" for number in range(5) for kind in ("directory", "new", "old")]
 LOADED = (
     "commands.plan_and_apply",
-    "planning.file.plan_file",
-    "planning.snapshot.recorder",
-    "planning.snapshot.taking",
-    "planning.predict.making",
-    "planning.apply.applying",
-    "planning.record.recovery",
+    "plan.file.plan_file",
+    "plan.snapshot.recorder",
+    "plan.snapshot.capture",
+    "planning.controller.predict.create_plan",
+    "planning.controller.apply.run_apply",
+    "recording.controller.recovery",
     "scheduler.run",
 )
 LEDGER = os.environ.get("PYPLAY_LEDGER_URL", ".pyplay/ledger.db")

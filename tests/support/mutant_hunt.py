@@ -17,7 +17,22 @@ from pathlib import Path
 import pytest
 from selection import COSTLY
 
-NEAREST = tuple(f"tests/{name}" for name in ("scheduler", "language/variables", "ledger", "modules", "planning"))
+NEAREST = tuple(
+    f"tests/{name}"
+    for name in (
+        "scheduler",
+        "language/variables",
+        "ledger",
+        "modules",
+        "planning",
+        "removal",
+        "lifecycle",
+        "recording",
+        "inspection",
+        "calls",
+        "plan",
+    )
+)
 TOP = Path(os.environ["MUTANTS"])
 """It has `alive/NUMBER`, `caught/NUMBER` and the switches of each process."""
 DEADLINE = float(os.environ["MUTANTS_DEADLINE"])

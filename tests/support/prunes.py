@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from pyplay.planning.remove.orphans.evidence import Reason
+from pyplay.removal.orphans.evidence import Reason
 
 
 def copy(name, **keywords):

@@ -28,8 +28,8 @@ from pyplay.base.config.catalogue import BASE_SETTINGS
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.base.config.settings import Settings
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
-from pyplay.planning.file import archive
-from pyplay.planning.model.records import RECORDS, stored_name
+from pyplay.plan.file import archive
+from pyplay.plan.model.records import RECORDS, stored_name
 from pyplay.playset.application import Application
 from pyplay.playset.rollout import state
 from pyplay.playset.sync.store import _FORMAT as PLAYSET_FORMAT

@@ -22,30 +22,30 @@ from pyplay.language.variables.store import Store
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.ledger.writer import Writer
-from pyplay.planning.git import Git
-from pyplay.planning.model.basis import compare_with_ledger
-from pyplay.planning.model.codec import encode
-from pyplay.planning.model.forecast import Effect, Forecast
-from pyplay.planning.model.removals import Orphans, RemovalAnswer, Status
-from pyplay.planning.model.replacements import Replacement
-from pyplay.planning.model.reports import reports_of
-from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
-from pyplay.planning.record.ledger_view import LedgerView
-from pyplay.planning.record.protection import check_removals, check_tasks
-from pyplay.planning.remove.common.aliases import keep_shared
-from pyplay.planning.remove.common.order import in_order
-from pyplay.planning.remove.common.staying import PlannedResources, decide
-from pyplay.planning.remove.execute.outcomes import apply_probe, transaction_of
-from pyplay.planning.remove.execute.removal_calls import RemovalCall
-from pyplay.planning.remove.execute.undo_module import arguments_for
-from pyplay.planning.remove.orphans.coverage import PlanCoverage
-from pyplay.planning.remove.orphans.in_scope import ScopeClaims
-from pyplay.planning.remove.orphans.trace import Trace
-from pyplay.planning.remove.replacements.inputs import ReplacementInputs
-from pyplay.planning.remove.replacements.replacing import choose_replacements
-from pyplay.planning.remove.undo.undoing import RunUndo
-from pyplay.planning.render.document import document_of
-from pyplay.planning.render.pictures import orphans_of
+from pyplay.plan.model.basis import compare_with_ledger
+from pyplay.plan.model.codec import encode
+from pyplay.plan.model.forecast import Effect, Forecast
+from pyplay.plan.model.removals import Orphans, RemovalAnswer, Status
+from pyplay.plan.model.replacements import Replacement
+from pyplay.plan.model.reports import reports_of
+from pyplay.plan.model.steps import Call, HostPlan, Plan, Step, Verdict
+from pyplay.plan.render.document import document_of
+from pyplay.plan.render.pictures import orphans_of
+from pyplay.recording.git import Git
+from pyplay.recording.worker.ledger_view import LedgerView
+from pyplay.recording.worker.protection import check_removals, check_tasks
+from pyplay.removal.common.aliases import keep_shared
+from pyplay.removal.common.order import in_order
+from pyplay.removal.common.retention import PlannedResources, decide
+from pyplay.removal.execute.outcomes import apply_probe, transaction_of
+from pyplay.removal.execute.removal_calls import RemovalCall
+from pyplay.removal.execute.undo_module import arguments_for
+from pyplay.removal.orphans.coverage import PlanCoverage
+from pyplay.removal.orphans.in_scope import ScopeClaims
+from pyplay.removal.orphans.trace import Trace
+from pyplay.removal.replacements.inputs import ReplacementInputs
+from pyplay.removal.replacements.replacing import choose_replacements
+from pyplay.removal.undo.undoing import RunUndo
 from pyplay.report.secret_files import SecretFiles
 from pyplay.run.request import RunRequest
 from pyplay.scheduler.graph.build import add_orphans

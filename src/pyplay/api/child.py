@@ -16,7 +16,7 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.portable import allow_enough_open_files
 from pyplay.cli.edge import run_guarded
 from pyplay.commands import plain_run, plan_and_apply
-from pyplay.planning.render.plan_text import PlanText
+from pyplay.plan.render.plan_text import PlanText
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import result_record
 from pyplay.run.opening import open_quietly

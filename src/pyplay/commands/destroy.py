@@ -19,6 +19,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.calls.login_guard import WARN
 from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import (
@@ -31,30 +32,29 @@ from pyplay.commands.reverting import (
     report_unsettled,
     settle_applies,
 )
+from pyplay.inspection.observed import forget_observed
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError, StaleError
 from pyplay.ledger.runs import read_runs
 from pyplay.ledger.store.trimming import trim
-from pyplay.planning.calls.login_guard import WARN
-from pyplay.planning.drift.observed import forget_observed
-from pyplay.planning.model.basis import stale_reasons
-from pyplay.planning.model.removals import Disposition, Orphans, Removal
-from pyplay.planning.model.steps import Basis, Plan
-from pyplay.planning.record.last_wanted import outdated_removals
-from pyplay.planning.record.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
-from pyplay.planning.record.protection import RULE, check_removals, refuse
-from pyplay.planning.record.rebuilt_hosts import forget_rebuilt
-from pyplay.planning.record.rollouts import latest_rollouts
-from pyplay.planning.remove.common.batches import Schedule, batch_notes, combined
-from pyplay.planning.remove.common.dispositions import describe
-from pyplay.planning.remove.common.selection import Selection, count_left, left_note, reopened, with_commands
-from pyplay.planning.remove.common.stack_notes import stack_notes
-from pyplay.planning.remove.common.staying import PlannedResources, decide
-from pyplay.planning.remove.execute.actions import with_actions
-from pyplay.planning.remove.execute.in_batches import in_batches
-from pyplay.planning.remove.execute.notifying import RemovalHandlers, naming_handlers, with_all_handlers
-from pyplay.planning.remove.execute.probing import probe
-from pyplay.planning.remove.execute.remover import FAILED, Remover
+from pyplay.plan.model.basis import stale_reasons
+from pyplay.plan.model.removals import Disposition, Orphans, Removal
+from pyplay.plan.model.steps import Basis, Plan
+from pyplay.recording.controller.last_declared import outdated_removals
+from pyplay.recording.controller.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
+from pyplay.recording.controller.rebuilt_hosts import forget_rebuilt
+from pyplay.recording.controller.rollouts import latest_rollouts
+from pyplay.recording.worker.protection import RULE, check_removals, refuse
+from pyplay.removal.common.batches import Schedule, batch_notes, combined
+from pyplay.removal.common.dispositions import describe
+from pyplay.removal.common.retention import PlannedResources, decide
+from pyplay.removal.common.selection import Selection, count_left, left_note, reopened, with_commands
+from pyplay.removal.common.stack_notes import stack_notes
+from pyplay.removal.execute.actions import with_actions
+from pyplay.removal.execute.in_batches import in_batches
+from pyplay.removal.execute.notifying import RemovalHandlers, naming_handlers, with_all_handlers
+from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.report.shown import join_names, printable
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.model import Reason

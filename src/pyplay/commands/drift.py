@@ -14,6 +14,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.inspection.command_paths import CommandPath
+from pyplay.inspection.comparing import compare, with_drift_accepted
+from pyplay.inspection.machine_state import MachineState
+from pyplay.inspection.observed import accept_observed, observed_by_machine, observed_notes
+from pyplay.inspection.reader_views import GroupRead
+from pyplay.inspection.state_reader import StateReader, deciding_claim
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.drift import EXISTS
@@ -26,24 +33,17 @@ from pyplay.ledger.readings import expected_state, manifest_digests
 from pyplay.ledger.selection import Selection
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
-from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
-from pyplay.planning.drift.command_paths import CommandPath
-from pyplay.planning.drift.comparing import compare, with_drift_accepted
-from pyplay.planning.drift.machine_state import MachineState
-from pyplay.planning.drift.observed import accept_observed, observed_by_machine, observed_notes
-from pyplay.planning.drift.reader_views import GroupRead
-from pyplay.planning.drift.state_reader import StateReader, deciding_claim
-from pyplay.planning.model.removals import IS_PUBLIC
-from pyplay.planning.model.steps import CONTROLLER
-from pyplay.planning.record.done_commands import forget_command_path, record_command_paths, recorded_command_paths
-from pyplay.planning.record.hosts import resolve_intents
-from pyplay.planning.record.last_reading import LastReading
-from pyplay.planning.record.last_wanted import is_superseded, is_unwanted
-from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
-from pyplay.planning.record.rebuilt_hosts import forget_rebuilt, missing_stacks
-from pyplay.planning.record.unread_trees import unread_trees
-from pyplay.planning.render.host_names import host_groups
-from pyplay.planning.render.private_files import counted
+from pyplay.plan.model.removals import IS_PUBLIC
+from pyplay.plan.model.steps import CONTROLLER
+from pyplay.plan.render.host_names import host_groups
+from pyplay.plan.render.private_files import counted
+from pyplay.recording.controller.done_commands import forget_command_path, record_command_paths, recorded_command_paths
+from pyplay.recording.controller.hosts import resolve_intents
+from pyplay.recording.controller.last_declared import is_superseded, is_unwanted
+from pyplay.recording.controller.opening import key_problem, locks_of, open_ledger, stack_of
+from pyplay.recording.controller.rebuilt_hosts import forget_rebuilt, missing_stacks
+from pyplay.recording.controller.refresh import LastReading
+from pyplay.recording.controller.unread_trees import unread_trees
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
@@ -55,7 +55,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.remove.execute.remover import Remover
+    from pyplay.removal.execute.remover import Remover
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 

@@ -14,10 +14,10 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.runs import read_runs
-from pyplay.planning.record.opening import open_ledger
+from pyplay.recording.controller.opening import open_ledger
 from pyplay.run.history.queries import known_runs, later_changes
 from pyplay.run.history.sharing import synchronize
-from pyplay.run.resume.rehearsal import Findings
+from pyplay.run.resume.dry_run import Findings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

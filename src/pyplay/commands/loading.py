@@ -19,7 +19,7 @@ def load(project: Project, *, run: bool = True) -> list[LoadedPlaybook]:
     try:
         playbooks = project.load_plays()
     except PlaybookError as error:
-        from pyplay.planning.file.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only for errors
+        from pyplay.plan.file.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only for errors
         from pyplay.run.checks.static import with_check_errors  # noqa: PLC0415
 
         for path in filter(is_plan_file, project.request.playbooks):

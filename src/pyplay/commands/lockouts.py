@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.state import timed_name
+from pyplay.calls.login_guard import UNDO, LoginGuard
 from pyplay.ledger.errors import LedgerError
-from pyplay.planning.calls.login_guard import UNDO, LoginGuard
-from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.record.opening import open_ledger, uses_ledger
+from pyplay.lifecycle.modes import plain_mode
+from pyplay.recording.controller.opening import open_ledger, uses_ledger
 from pyplay.report.shown import join_names
-from pyplay.run.remembering.command import Remembering
+from pyplay.run.history_recording.command import Remembering
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -62,8 +62,8 @@ def _take_back(
     from pyplay.commands.reverting import lock_scopes  # noqa: PLC0415  # few applies need these
     from pyplay.commands.undo import Undoing  # noqa: PLC0415
     from pyplay.commands.undo_choice import check_can_be_undone  # noqa: PLC0415
-    from pyplay.planning.remove.execute.remover import Remover  # noqa: PLC0415
-    from pyplay.planning.remove.undo.undoing import RunUndo  # noqa: PLC0415
+    from pyplay.removal.execute.remover import Remover  # noqa: PLC0415
+    from pyplay.removal.undo.undoing import RunUndo  # noqa: PLC0415
 
     guard.begin_undo(plain_mode())
     name, project = project.run_id, _for_undo(project)

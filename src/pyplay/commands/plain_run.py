@@ -7,9 +7,9 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.commands.loading import load
-from pyplay.planning.lifecycle.modes import guard_mode, plain_mode
+from pyplay.lifecycle.modes import guard_mode, plain_mode
+from pyplay.run.history_recording.command import Remembering
 from pyplay.run.opening import open_project
-from pyplay.run.remembering.command import Remembering
 from pyplay.run.resume.tracking import tracked
 
 if TYPE_CHECKING:
@@ -68,7 +68,7 @@ def observing_of(project: Project) -> Observing:
     """Return what tells the ledger, if there is one, of the secrets of a command that has no playbook."""
     if not project.has_ledger():
         return nullcontext
-    from pyplay.planning.record.used_secrets import noting_secrets  # noqa: PLC0415  # only beside a ledger
+    from pyplay.recording.controller.used_secrets import noting_secrets  # noqa: PLC0415  # only beside a ledger
 
     return partial(noting_secrets, project, None)
 
@@ -77,6 +77,6 @@ def handlers_of_applies(project: Project) -> PendingStore | None:
     """Return the handlers that applies have left pending, if there is a ledger."""
     if not project.has_ledger():
         return None
-    from pyplay.planning.record.handlers_of_applies import OptionalLedgerHandlers  # noqa: PLC0415  # only beside a ledger
+    from pyplay.recording.controller.handlers_of_applies import OptionalLedgerHandlers  # noqa: PLC0415  # only beside a ledger
 
     return OptionalLedgerHandlers(project)

@@ -17,12 +17,12 @@ from pyplay.base.diagnostics.errors import InventoryError, OptionsError
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
-from pyplay.planning.file.overrides import request_of
-from pyplay.planning.render.approval import check_can_ask, is_approved
-from pyplay.planning.render.plan_text import PlanText, has_planned_hosts, summary
+from pyplay.plan.file.overrides import request_of
+from pyplay.plan.render.approval import check_can_ask, is_approved
+from pyplay.plan.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.report.names import MACHINE_READABLE, select_reporters
+from pyplay.run.history_recording.command import Remembering
 from pyplay.run.opening import open_for_planning, open_project
-from pyplay.run.remembering.command import Remembering
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -31,9 +31,9 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.planning.apply.with_ledger import EarlyLocks
-    from pyplay.planning.model.records import Proposal
-    from pyplay.planning.model.steps import Plan
+    from pyplay.plan.model.records import Proposal
+    from pyplay.plan.model.steps import Plan
+    from pyplay.planning.controller.apply.stale_plan import EarlyLocks
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
@@ -93,7 +93,7 @@ def plan(request: PlanRequest, caller: Caller) -> Planned:
 
 
 def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
-    from pyplay.planning.predict import making  # noqa: PLC0415
+    from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
 
     if request.out is None:  # a plan that is never applied needs no snapshot
         project, console = open_for_planning(replace(request.run, only_shown=True), caller)
@@ -101,9 +101,9 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
         with console.reporting():
             made = _make(project, console, destroy=request.destroy)
             brief = request.brief and not project.options.verbosity
-            document = making.describe(project, made, shows_private=project.shows_private_text, brief=brief)
+            document = create_plan.describe(project, made, shows_private=project.shows_private_text, brief=brief)
             return Planned(document, console, _check_with_ledger(project, made), made.is_complete)
-    from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
+    from pyplay.plan.file import archive, plan_file  # noqa: PLC0415
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
     key = ensure_key(os.environ)
@@ -114,7 +114,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
     with_diff = project.shows_private_text
     documents = {
         with_diff: proposal.document,
-        not with_diff: making.describe(project, proposal.plan, shows_private=not with_diff),
+        not with_diff: create_plan.describe(project, proposal.plan, shows_private=not with_diff),
     }
     plan_file.write_proposal(request.out, replace(proposal, document=documents[False]), documents[True], key, VERSION)
     return Planned(proposal.document, console, _check_with_ledger(project, proposal.plan), proposal.plan.is_complete)
@@ -124,8 +124,8 @@ def _check_with_ledger(project: Project, made: Plan) -> bool:
     """Warn of what would make the apply of `made` be refused. Return whether the ledger would accept its key."""
     if made.ledger is None or made.destroys:
         return True
-    from pyplay.planning.record.opening import key_problem, open_ledger  # noqa: PLC0415
-    from pyplay.planning.record.sources import lost_sources  # noqa: PLC0415
+    from pyplay.recording.controller.opening import key_problem, open_ledger  # noqa: PLC0415
+    from pyplay.recording.controller.sources import lost_sources  # noqa: PLC0415
 
     with closing(open_ledger(project)) as ledger:
         problem = key_problem(ledger)
@@ -140,12 +140,12 @@ def _make(project: Project, console: Console, early_locks: EarlyLocks | None = N
         from pyplay.commands.destroy import plan_destroy  # noqa: PLC0415
 
         return plan_destroy(project, console)
-    from pyplay.planning.predict import making  # noqa: PLC0415
+    from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
 
     playbooks = load(project)
     if early_locks is not None:
         early_locks.take(project)
-    made = making.make_plan(project, console, playbooks)
+    made = create_plan.make_plan(project, console, playbooks)
     if (unread := made.overview.unread_sources) and not (made.hosts or project.inventory.hosts):
         message = f"the plan has no hosts, and the inventory source {unread[0]} could not be read"
         raise InventoryError.of("no-inventory", message, help="fix or remove that inventory source")
@@ -168,7 +168,7 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
 
 def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watch: Watch) -> int | None:
     """Return the exit code of the apply, or None if the user declines the plan."""
-    from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
+    from pyplay.planning.controller.apply.stale_plan import EarlyLocks  # noqa: PLC0415
 
     if not request.auto_approve:
         check_can_ask(run.playbooks)
@@ -197,8 +197,8 @@ def import_existing(
     request: RunRequest, caller: Caller, *, patterns: Sequence[str], own: bool
 ) -> tuple[Plan, list[LedgerEntry]]:
     """Plan `request`, and record the resources that exist already. Return the plan and their entries."""
-    from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
-    from pyplay.planning.edit.importing import record_existing  # noqa: PLC0415
+    from pyplay.planning.controller.apply.stale_plan import EarlyLocks  # noqa: PLC0415
+    from pyplay.recording.edit.importing import record_existing  # noqa: PLC0415
 
     with EarlyLocks("ledger import") as early:
         proposal, project, _ = propose(request, replace(caller, zygote=None), early)
@@ -217,9 +217,9 @@ def propose(
 
     If `early_locks` is given, the hosts are locked in the ledger before planning starts.
     """
-    from pyplay.planning.model.records import Proposal  # noqa: PLC0415
-    from pyplay.planning.predict import making  # noqa: PLC0415
-    from pyplay.planning.snapshot import recorder, taking  # noqa: PLC0415
+    from pyplay.plan.model.records import Proposal  # noqa: PLC0415
+    from pyplay.plan.snapshot import capture, recorder  # noqa: PLC0415
+    from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
 
     reads = recorder.Recorder()
     with reads.installed():
@@ -229,14 +229,14 @@ def propose(
             watch(project, console)
         with console.reporting():
             made = _make(project, console, early_locks, destroy=destroy)
-            document = making.describe(project, made, shows_private=project.shows_private_text)
-            snapshot = taking.take_snapshot(reads, project, made)
+            document = create_plan.describe(project, made, shows_private=project.shows_private_text)
+            snapshot = capture.take_snapshot(reads, project, made)
     return Proposal(plan=made, document=document, options=request.options(), snapshot=snapshot), project, console
 
 
 def restore(path: str) -> Proposal:
     """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
-    from pyplay.planning.file.plan_file import read_proposal  # noqa: PLC0415
+    from pyplay.plan.file.plan_file import read_proposal  # noqa: PLC0415
 
     return read_proposal(path, find_key(os.environ))
 
@@ -244,7 +244,7 @@ def restore(path: str) -> Proposal:
 @contextmanager
 def reopened(proposal: Proposal, opening: Callable[[], tuple[Project, Console]]) -> Generator[tuple[Project, Console]]:
     """Yield the project that `opening` returns. Within the block, it reads what the plan of `proposal` read."""
-    from pyplay.planning.snapshot.taking import replaying  # noqa: PLC0415
+    from pyplay.plan.snapshot.capture import replaying  # noqa: PLC0415
 
     with replaying(proposal.snapshot, proposal.plan, proposal.options["playbooks"]) as replay:
         project, console = opening()
@@ -269,9 +269,9 @@ def carry_out(
     If the proposal was made by the same command, pass its project as `earlier` and its ledger locks as `locks`.
     """
     from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
-    from pyplay.planning.apply.applying import apply_plan  # noqa: PLC0415
-    from pyplay.planning.apply.task_checks import ApplyOptions  # noqa: PLC0415
-    from pyplay.planning.snapshot.supplied import inputs_digest  # noqa: PLC0415
+    from pyplay.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
+    from pyplay.planning.controller.apply.run_apply import apply_plan  # noqa: PLC0415
+    from pyplay.planning.worker.apply.task_checks import ApplyOptions  # noqa: PLC0415
 
     options = ApplyOptions(
         strict=request.strict,
@@ -312,12 +312,12 @@ def carry_out(
             if code == 0 and plan.ledger is not None and (plan.orphans.unwanted or plan.orphans.has_work):
                 # No task looks at a resource that was pruned or superseded, so none ends its drift in the status.
                 from pyplay.commands.drift import check_drift_again  # noqa: PLC0415
-                from pyplay.planning.record.opening import open_ledger  # noqa: PLC0415
+                from pyplay.recording.controller.opening import open_ledger  # noqa: PLC0415
 
                 with closing(open_ledger(project)) as ledger:
                     check_drift_again(project, console, ledger, plan.ledger.stack, plan.hosts)
         if options.is_saved and code != INTERRUPTED:
-            from pyplay.planning.apply.new_hosts import warn_of_new_hosts  # noqa: PLC0415
+            from pyplay.planning.controller.apply.new_hosts import warn_of_new_hosts  # noqa: PLC0415
 
             warn_of_new_hosts(project, plan)
         return code

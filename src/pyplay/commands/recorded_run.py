@@ -6,16 +6,16 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.record.hosts import hosts_of, resolve_intents, review_machines
-from pyplay.planning.record.opening import (
+from pyplay.lifecycle.modes import plain_mode
+from pyplay.recording.controller.hosts import hosts_of, resolve_intents, review_machines
+from pyplay.recording.controller.opening import (
     open_ledger,
     project_of,
     stack_of,
 )
-from pyplay.planning.record.rebuilt_hosts import forget_rebuilt
-from pyplay.planning.record.recorded_runs import Recording, join_stack
-from pyplay.planning.remove.prune_plan import restricting_option
+from pyplay.recording.controller.rebuilt_hosts import forget_rebuilt
+from pyplay.recording.controller.recorded_runs import Recording, join_stack
+from pyplay.removal.prune_plan import restricting_option
 from pyplay.run.runs import run_playbooks
 
 if TYPE_CHECKING:

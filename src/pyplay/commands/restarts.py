@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
-from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.remove.execute.partial_runs import quiet_console
+from pyplay.lifecycle.modes import plain_mode
+from pyplay.removal.execute.partial_runs import quiet_console
 from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
     from pyplay.language.playbook.model import Task
-    from pyplay.planning.model.removals import Removal
-    from pyplay.planning.remove.execute.remover import Remover
+    from pyplay.plan.model.removals import Removal
+    from pyplay.removal.execute.remover import Remover
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook

@@ -13,17 +13,17 @@ from pyplay.base.source.vault import VaultSecrets
 from pyplay.commands.later_changes import risks_of_later_runs
 from pyplay.commands.loading import load
 from pyplay.commands.plain_run import handlers_of_applies, run_loaded
-from pyplay.planning.file.overrides import absolute, request_of
-from pyplay.planning.lifecycle.modes import plain_mode
+from pyplay.lifecycle.modes import plain_mode
+from pyplay.plan.file.overrides import absolute, request_of
 from pyplay.run.extra_vars import parse_extra_vars
+from pyplay.run.history_recording.command import remembered
 from pyplay.run.opening import open_for_planning, open_project, open_quietly
-from pyplay.run.remembering.command import remembered
 from pyplay.run.resume import checkpoint_files, routes
 from pyplay.run.resume.checkpoint import open_file
 from pyplay.run.resume.configuration import restore
+from pyplay.run.resume.dry_run import Findings, Rehearsal
 from pyplay.run.resume.fingerprints import environment_digests
 from pyplay.run.resume.model import Checkpoint, Stop
-from pyplay.run.resume.rehearsal import Findings, Rehearsal
 from pyplay.run.resume.replay import Choices, Replay
 from pyplay.run.resume.stopped_runs import find
 from pyplay.run.resume.tracking import concluding

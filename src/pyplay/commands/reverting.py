@@ -20,25 +20,25 @@ from pyplay.ledger.errors import LockedError
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import busy_warning, running_elsewhere
 from pyplay.ledger.model import CONTROLLER
-from pyplay.planning.model.removals import Orphans, Removal, by_scope
-from pyplay.planning.record.opening import locks_of, open_ledger
-from pyplay.planning.record.recovery import recover
-from pyplay.planning.remove.common.batches import playbook_rollouts
-from pyplay.planning.remove.common.dispositions import describe
-from pyplay.planning.remove.execute.notifying import with_playbooks
-from pyplay.planning.remove.execute.remover import FAILED, NOTHING, Remover
-from pyplay.planning.remove.undo.undoing import has_reported_change, not_undone
-from pyplay.planning.render.approval import check_can_ask, is_approved
-from pyplay.planning.render.host_names import host_groups
-from pyplay.planning.render.plan_text import pluralize
-from pyplay.planning.render.removals_document import orphans_document
-from pyplay.planning.render.removals_text import cause_lines, totals_text, write_removals
+from pyplay.plan.model.removals import Orphans, Removal, by_scope
+from pyplay.plan.render.approval import check_can_ask, is_approved
+from pyplay.plan.render.host_names import host_groups
+from pyplay.plan.render.plan_text import pluralize
+from pyplay.plan.render.removals_document import orphans_document
+from pyplay.plan.render.removals_text import cause_lines, totals_text, write_removals
+from pyplay.recording.controller.opening import locks_of, open_ledger
+from pyplay.recording.controller.recovery import recover
+from pyplay.removal.common.batches import playbook_rollouts
+from pyplay.removal.common.dispositions import describe
+from pyplay.removal.execute.notifying import with_playbooks
+from pyplay.removal.execute.remover import FAILED, NOTHING, Remover
+from pyplay.removal.undo.undoing import has_reported_change, not_undone
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names
+from pyplay.run.history_recording.command import Remembering
 from pyplay.run.opening import open_quietly
-from pyplay.run.remembering.command import Remembering
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.ledger.runs import holders_of_running, read_runs
-from pyplay.planning.record.opening import open_ledger
-from pyplay.run.patience import without_hanging
+from pyplay.recording.controller.opening import open_ledger
+from pyplay.run.timeouts import without_hanging
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

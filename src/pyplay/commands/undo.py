@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.calls.login_guard import LoginGuard
 from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.restarts import repeat_restarts
 from pyplay.commands.reverting import (
@@ -38,32 +39,31 @@ from pyplay.commands.undo_choice import (
 from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import RunRecord, amend, holders_of_running, moves_since
-from pyplay.planning.calls.login_guard import LoginGuard
-from pyplay.planning.model.removals import Disposition, Orphans, Removal
-from pyplay.planning.record.debts import loaded_tasks
-from pyplay.planning.record.opening import open_ledger
-from pyplay.planning.record.protection import check_removals, refuse
-from pyplay.planning.record.rollouts import rollouts_of
-from pyplay.planning.record.undone_runs import (
+from pyplay.plan.model.removals import Disposition, Orphans, Removal
+from pyplay.recording.controller.debts import loaded_tasks
+from pyplay.recording.controller.opening import open_ledger
+from pyplay.recording.controller.rollouts import rollouts_of
+from pyplay.recording.controller.undone_runs import (
     record_restored,
     record_undone,
     restored_task,
     restored_tasks,
     undone_hosts,
 )
-from pyplay.planning.remove.common.batches import combined, playbook_rollouts
-from pyplay.planning.remove.common.dispositions import keep_needed
-from pyplay.planning.remove.common.selection import PRE_POST_OPTION
-from pyplay.planning.remove.execute.actions import with_actions
-from pyplay.planning.remove.execute.notifying import RemovalHandlers, with_all_handlers
-from pyplay.planning.remove.execute.probing import probe
-from pyplay.planning.remove.execute.rehearsal import Rehearsal
-from pyplay.planning.remove.execute.remover import FAILED, Remover
-from pyplay.planning.remove.execute.rollback import Rollback
-from pyplay.planning.remove.undo.file_restore import BLOCKED, FileRestore
-from pyplay.planning.remove.undo.observed import OPTION, without_restored
-from pyplay.planning.remove.undo.renames import also_claimed_at, earlier_addresses
-from pyplay.planning.remove.undo.undoing import RunUndo, not_undone
+from pyplay.recording.worker.protection import check_removals, refuse
+from pyplay.removal.common.batches import combined, playbook_rollouts
+from pyplay.removal.common.dispositions import keep_needed
+from pyplay.removal.common.selection import PRE_POST_OPTION
+from pyplay.removal.execute.actions import with_actions
+from pyplay.removal.execute.dry_run import Rehearsal
+from pyplay.removal.execute.notifying import RemovalHandlers, with_all_handlers
+from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.remover import FAILED, Remover
+from pyplay.removal.execute.rollback import Rollback
+from pyplay.removal.undo.file_restore import BLOCKED, FileRestore
+from pyplay.removal.undo.observed import OPTION, without_restored
+from pyplay.removal.undo.renames import also_claimed_at, earlier_addresses
+from pyplay.removal.undo.undoing import RunUndo, not_undone
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest

@@ -10,8 +10,8 @@ from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.projects import other_projects
 from pyplay.ledger.runs import RunRecord, moves_since, read_run, read_runs
-from pyplay.planning.record.opening import project_of, stack_of
-from pyplay.planning.remove.undo.undoing import changes_among
+from pyplay.recording.controller.opening import project_of, stack_of
+from pyplay.removal.undo.undoing import changes_among
 from pyplay.report.shown import join_names
 from pyplay.run.history.queries import later_changes
 

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.planning.record.used_secrets import noting_secrets
-from pyplay.run.patience import without_hanging
+from pyplay.recording.controller.used_secrets import noting_secrets
+from pyplay.run.timeouts import without_hanging
 from pyplay.scheduler.forwarding import ForwardingObserver
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ def warning_of_unrecorded(project: Project, observer: Observer) -> Generator[Obs
 def _known_stack(project: Project) -> str:
     """Return the run's stack if the ledger can be read and has resources of it, and otherwise ""."""
     from pyplay.ledger.projects import has_resources  # noqa: PLC0415  # only a run that changes something reads it
-    from pyplay.planning.record.opening import open_ledger, stack_of  # noqa: PLC0415
+    from pyplay.recording.controller.opening import open_ledger, stack_of  # noqa: PLC0415
 
     def find() -> str:
         with closing(open_ledger(project)) as ledger:

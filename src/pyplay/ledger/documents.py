@@ -44,7 +44,7 @@ SOURCES = "sources"
 """One document per set of inventory sources, with their names. Its own name is the value of `Claim.sources`."""
 
 RENEWALS = "renewals"
-"""One document per stack and scope, with the read records of its claims. See `planning.record.read_records`."""
+"""One document per stack and scope, with the read records of its claims. See `recording.controller.read_records`."""
 
 READS, TASKS = "reads", "tasks"
 """What read records share: what a run has read, and which tasks it had. Each is named by the digest of its body."""
@@ -53,7 +53,7 @@ SUPERSEDED = "superseded"
 """One document per run that has read other sources than earlier runs, with the read records that it has replaced."""
 
 WANTED = "wanted"
-"""One document per stack, which says which run last wanted each claim. See `planning.record.last_wanted`."""
+"""One document per stack, which says which run last wanted each claim. See `recording.controller.last_declared`."""
 
 STEPS = "steps"
 """One document per stack and host, with the keyed digests of the actions of its last successful apply."""
@@ -62,16 +62,28 @@ ACTIONS = "actions"
 """One document per stack and host, which names the actions of its last successful apply."""
 
 ACTION_HOSTS = "action hosts"
-"""One document per stack, with the host of each action that runs on only one. See `planning.record.applied_actions`."""
+"""One document per stack, with the host of each action that runs on only one.
+
+See `recording.controller.applied_actions`.
+"""
 
 CHANGED = "changed"
-"""One document per stack and host, with the last apply that changed each task. See `planning.record.last_changes`."""
+"""One document per stack and host, with the last apply that changed each task.
+
+See `recording.controller.last_changes`.
+"""
 
 TREES = "trees"
-"""One document per stack and host, with the trees that rsync has sent there. See `planning.record.unread_trees`."""
+"""One document per stack and host, with the trees that rsync has sent there.
+
+See `recording.controller.unread_trees`.
+"""
 
 COMMANDS = "commands"
-"""One document per stack and host, with the paths in `creates` and `removes`. See `planning.record.done_commands`."""
+"""One document per stack and host, with the paths in `creates` and `removes`.
+
+See `recording.controller.done_commands`.
+"""
 
 REBUILT = "rebuilt"
 """One document per stack and rebuilt machine, until that stack has run on the new machine."""

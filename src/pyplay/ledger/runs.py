@@ -26,7 +26,7 @@ class RunRecord:
         operation: `run`, `apply`, `prune`, `destroy`, `undo` or the like.
         project, directory: Its `origin_of_run`. None if the release has not recorded that.
         process: Identifies its process, which holds its locks (see `locks.process_name`). Empty before release 0.9.
-        sources: The digest of its inventory sources (see `planning.record.sources`). None before schema 10.
+        sources: The digest of its inventory sources (see `recording.controller.sources`). None before schema 10.
         ended: When it has ended, or "" if it has not.
         seen: By host, the number of tasks that have run.
         changed: The number of resources that it has changed. None until it ends.

@@ -30,7 +30,6 @@ from pyplay.language.inventory.export import InventoryView
 from pyplay.language.inventory.load import load_inventory
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.locks import is_dead
-from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.definition.text_rules import load_playset_file
@@ -48,6 +47,7 @@ from pyplay.playset.sync.jobs import ProcessJobs
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.templates import Templates
 from pyplay.playset.text import Line, event_line
+from pyplay.recording.controller.opening import check_workspace, open_ledger
 from pyplay.report.masking import mask_texts
 from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly

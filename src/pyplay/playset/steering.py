@@ -11,13 +11,13 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.planning.record.opening import check_workspace
 from pyplay.playset.compare import Action
 from pyplay.playset.project import Project, check_names
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.transitions import desire
 from pyplay.playset.sync.syncer import Syncer
 from pyplay.playset.text import Line, difference_line
+from pyplay.recording.controller.opening import check_workspace
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:

@@ -13,7 +13,7 @@ from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.model import CONTROLLER
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import HOW_TO_REVEAL, path_in
-from pyplay.run.patience import without_hanging
+from pyplay.run.timeouts import without_hanging
 from pyplay.tasks.contract.events import HostEnd, ItemEnd
 
 if TYPE_CHECKING:

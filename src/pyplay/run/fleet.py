@@ -16,7 +16,7 @@ from pyplay.run.history.identity import inventory_name
 from pyplay.run.history.selections import selections
 from pyplay.run.history.sharing import reading_shared
 from pyplay.run.history.status import StatusFilter, fleet_status, has_workspace, unknown_playbooks
-from pyplay.run.remembering.command import remember_findings
+from pyplay.run.history_recording.command import remember_findings
 
 if TYPE_CHECKING:
     import sqlite3

@@ -80,7 +80,7 @@ class Project:
         limits.install(self.settings)
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self.warned: set[tuple[str, str]] = set(earlier.warned if earlier else ())
-        self.database_waits: dict[str, float] = {}  # see `patience`
+        self.database_waits: dict[str, float] = {}  # see `timeouts`
         self.playbooks: Sequence[tuple[str, Sequence[Play]]] = ()  # set by the command that is to run them
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append

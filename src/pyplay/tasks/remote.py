@@ -69,7 +69,7 @@ _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, 
 
 
 class Examiner(Protocol):
-    """Extends a module so that it also reports the resources that it manages (see `planning.calls.examine`)."""
+    """Extends a module so that it also reports the resources that it manages (see `calls.examine`)."""
 
     def __call__(self, module: BuiltModule, access: HostAccess) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return the extended module, and the extra instructions for the host (None for a plain call)."""

@@ -45,8 +45,8 @@ GENERAL = {
     "run/checks/static.py": "whether a role's argument is defined",
     "run/resume/routes.py": "a host's connection, address, port and user, only to compare them",
     "run/resume/fingerprints.py": "what templates name, to notice edits",
-    "planning/predict/signatures.py": "what templates name, to notice edits",
-    "planning/remove/execute/rehearsal.py": "whether what templates name is defined",
+    "planning/worker/predict/signatures.py": "what templates name, to notice edits",
+    "removal/execute/dry_run.py": "whether what templates name is defined",
     "commands/explain/place.py": "the variable that the user asks about, and what its templates name",
     "commands/explain/definitions.py": "as `commands/explain/place.py`",
     "commands/doctor/examine.py": "a host's connection and become method, only to report them",
@@ -64,8 +64,8 @@ GENERAL = {
     "tasks/hosts/ssh_aliases.py": "the tables of paramiko and libssh",
     "tasks/hosts/destinations.py": "the names of option_sources.CONNECTION_VARIABLES",
     "tasks/hosts/container_options.py": "the tables of engines",
-    "planning/calls/secrecy.py": "the answers to private prompts, to encrypt them",
-    "planning/predict/present_values.py": "the present value of a variable that a task is about to set",
+    "calls/secrecy.py": "the answers to private prompts, to encrypt them",
+    "planning/worker/predict/present_values.py": "the present value of a variable that a task is about to set",
     "plugins/api/variables.py": "what a plugin reads of its variables",
     "plugins/tasks/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",
     "tasks/hand_over.py": "pyplay_ansible, which is in the table, and the options of the route",
@@ -264,7 +264,17 @@ def test_every_keyword_that_is_read_as_an_option_is_listed() -> None:
     """An include's `apply` renders keywords early, and takes from this list which of them are options."""
     code = "".join(
         path.read_text()
-        for package in ("tasks", "planning", "plugins/tasks")
+        for package in (
+            "tasks",
+            "planning",
+            "removal",
+            "lifecycle",
+            "recording",
+            "inspection",
+            "calls",
+            "plan",
+            "plugins/tasks",
+        )
         for path in (SOURCE / package).rglob("*.py")
     )
     assert set(re.findall(r"sources\.keyword\((?:[\w.]*task)\.(\w+)\)", code)) == reads.OPTION_KEYWORDS.keys()

@@ -3,9 +3,9 @@
 import pytest
 from plan_steps import resource, step
 
-from pyplay.planning.apply.applied_item import after_removal, without_temporary_files
-from pyplay.planning.model.traits import TEMPORARY_PATH
-from pyplay.planning.model.values import Pending
+from pyplay.plan.model.traits import TEMPORARY_PATH
+from pyplay.plan.model.values import Pending
+from pyplay.planning.worker.apply.item_verifier import after_removal, without_temporary_files
 
 
 @pytest.mark.parametrize(("planned", "dest", "written", "fields", "counts"), [

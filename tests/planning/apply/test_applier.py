@@ -10,7 +10,9 @@ from pyplay.base.dataclass import replace
 from pyplay.language.variables.store import Store
 from pyplay.ledger.model import WATCHES
 from pyplay.ledger.resources.model import Change
-from pyplay.planning.apply.applier import (
+from pyplay.plan.model.replacements import Replacement
+from pyplay.plan.model.steps import Expectation, HostPlan, HostStatus, Plan, Transfer
+from pyplay.planning.controller.apply.apply_observer import (
     Applier,
     _is_performed_action,
     _may_have_acted,
@@ -18,10 +20,8 @@ from pyplay.planning.apply.applier import (
     has_come_true,
     unshown_changes,
 )
-from pyplay.planning.apply.task_checks import ApplyOptions
-from pyplay.planning.model.replacements import Replacement
-from pyplay.planning.model.steps import Expectation, HostPlan, HostStatus, Plan, Transfer
-from pyplay.planning.record.attachments import Attachments
+from pyplay.planning.worker.apply.task_checks import ApplyOptions
+from pyplay.recording.worker.attachments import Attachments
 from pyplay.scheduler.state import HostState
 from pyplay.tasks.contract.messages import Round, TaskResult
 

@@ -5,7 +5,9 @@ import base64
 import pytest
 from bench import make_task
 
-from pyplay.planning.apply.changed_reads import (
+from pyplay.plan.model.steps import Step, Verdict
+from pyplay.plan.model.values import Pending
+from pyplay.planning.worker.apply.changed_reads import (
     ChangedRead,
     Difference,
     are_caused_by_playbook,
@@ -15,8 +17,8 @@ from pyplay.planning.apply.changed_reads import (
     explanation,
     relevant,
 )
-from pyplay.planning.apply.deviations import difference_line
-from pyplay.planning.apply.rereads import (
+from pyplay.planning.worker.apply.deviations import difference_line
+from pyplay.planning.worker.apply.rereads import (
     completed,
     reads_clock,
     registered_versions,
@@ -24,8 +26,6 @@ from pyplay.planning.apply.rereads import (
     reread_of,
     with_planned_volatile_values,
 )
-from pyplay.planning.model.steps import Step, Verdict
-from pyplay.planning.model.values import Pending
 
 OK = {"changed": False, "failed": False}
 

@@ -7,11 +7,11 @@ from bench import make_task
 from plan_steps import AfterChangedRead, step
 
 from pyplay.base.dataclass import replace
-from pyplay.planning.apply.changed_reads import ReadTracker
-from pyplay.planning.apply.deviations import DeviationCheck
-from pyplay.planning.model.approvals import Approvals
-from pyplay.planning.model.steps import WHOLE_TASK, HostPlan, Plan
-from pyplay.planning.model.values import Pending
+from pyplay.plan.model.approvals import Approvals
+from pyplay.plan.model.steps import WHOLE_TASK, HostPlan, Plan
+from pyplay.plan.model.values import Pending
+from pyplay.planning.worker.apply.changed_reads import ReadTracker
+from pyplay.planning.worker.apply.deviations import DeviationCheck
 from pyplay.tasks.loops import evaluate_loop, has_loop
 
 

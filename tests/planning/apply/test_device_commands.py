@@ -5,8 +5,8 @@ from types import SimpleNamespace
 import pytest
 from bench import make_task
 
-from pyplay.planning.apply.device_commands import _differences, configures_device
-from pyplay.planning.model.steps import Call, Step
+from pyplay.plan.model.steps import Call, Step
+from pyplay.planning.worker.apply.device_commands import _differences, configures_device
 from pyplay.tasks.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, REPLACED, REQUESTS
 
 OTHER, EFFECT, DOUBTED = (

@@ -4,8 +4,8 @@ import pytest
 from plan_steps import resource
 
 from pyplay.ledger.resources.model import text_digest
-from pyplay.planning.apply.intents import _only_writes_content
-from pyplay.planning.model.steps import Call
+from pyplay.plan.model.steps import Call
+from pyplay.planning.worker.apply.intents import _only_writes_content
 
 OLD, NEW = {"content": "1"}, {"content": "2"}
 

@@ -3,8 +3,13 @@
 import pytest
 from plan_steps import resource, step
 
-from pyplay.planning.apply.observations import Observation, may_write_anywhere, observations_of, planned_contents_of
-from pyplay.planning.model.steps import HostPlan
+from pyplay.plan.model.steps import HostPlan
+from pyplay.planning.worker.apply.observations import (
+    Observation,
+    may_write_anywhere,
+    observations_of,
+    planned_contents_of,
+)
 
 FILE, DIRECTORY = {"type": "file"}, {"type": "directory"}
 FORCED = {"force_destroy": True}

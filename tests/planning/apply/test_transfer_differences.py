@@ -2,8 +2,13 @@
 
 import pytest
 
-from pyplay.planning.apply.transfers import ALL_TRANSFERS, BUILT_TRANSFERS, is_repeatable_push, transfer_differences
-from pyplay.planning.model.steps import Call, Step, Transfer
+from pyplay.plan.model.steps import Call, Step, Transfer
+from pyplay.planning.worker.apply.transfers import (
+    ALL_TRANSFERS,
+    BUILT_TRANSFERS,
+    is_repeatable_push,
+    transfer_differences,
+)
 
 
 def transfer(sent=None, deleted=(), *, source="/s", **final):

@@ -5,9 +5,9 @@ from bench import make_task
 from plan_steps import step
 
 from pyplay.base.dataclass import replace
-from pyplay.planning.apply.unplanned import UnplannedTasks
-from pyplay.planning.model.steps import HostPlan, Plan
-from pyplay.planning.record.attachments import Attachments
+from pyplay.plan.model.steps import HostPlan, Plan
+from pyplay.planning.worker.apply.unplanned import UnplannedTasks
+from pyplay.recording.worker.attachments import Attachments
 from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE
 

@@ -9,8 +9,8 @@ import sys
 import pytest
 
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.planning.model.forecast import Effect, Forecast
-from pyplay.planning.predict.preview import may_appear
+from pyplay.plan.model.forecast import Effect, Forecast
+from pyplay.planning.worker.predict.preview import may_appear
 
 WORDS = "-i", "a,", "-c", "local", "site.yml"
 PROJECT = {

@@ -8,9 +8,9 @@ from types import SimpleNamespace
 import pytest
 
 from pyplay.language.playbook.model import TaskKind
-from pyplay.planning.model.forecast import Forecast
-from pyplay.planning.model.steps import Verdict
-from pyplay.planning.predict.probes import judge
+from pyplay.plan.model.forecast import Forecast
+from pyplay.plan.model.steps import Verdict
+from pyplay.planning.worker.predict.probes import judge
 
 TOP = "{{ playbook_dir }}"
 PACK = """\

@@ -8,8 +8,8 @@ from contextlib import closing
 import pytest
 from vendors import vendor_device
 
-from pyplay.planning.predict.forecast_log import ForecastLog
-from pyplay.planning.predict.removed_lines import RemovedLines
+from pyplay.planning.worker.predict.forecast_log import ForecastLog
+from pyplay.planning.worker.predict.removed_lines import RemovedLines
 from pyplay.plugins.network.commands import only_shows
 from pyplay.plugins.network.gate import Effect
 from pyplay.plugins.network.httpapi import HttpMessage

@@ -21,8 +21,8 @@ from pyplay.cli.edge import run_command
 from pyplay.run.history.origin import playbook_identity
 from pyplay.run.history.queries import later_changes
 from pyplay.run.history.schema import MIGRATIONS
+from pyplay.run.history_recording.command import remember_findings
 from pyplay.run.opening import open_quietly
-from pyplay.run.remembering.command import remember_findings
 from pyplay.run.request import Caller, RunRequest
 from pyplay.run.status_notes import of_drift
 

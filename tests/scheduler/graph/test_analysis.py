@@ -8,7 +8,7 @@ import pytest
 from graph_plays import GraphPlay
 
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.planning.render.pictures import pictures
+from pyplay.plan.render.pictures import pictures
 from pyplay.scheduler.graph.algorithms import essential_edges
 from pyplay.scheduler.graph.build import Draft, build
 

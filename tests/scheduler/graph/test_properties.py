@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from pyplay.base.diagnostics.model import Origin
 from pyplay.language.playbook.model import Task
 from pyplay.ledger import model as ledger
-from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.common.order import Graph
+from pyplay.plan.model.removals import Disposition, Removal
+from pyplay.removal.common.order import Graph
 from pyplay.scheduler.graph.algorithms import cycles, essential_edges, sort
 from pyplay.scheduler.graph.build import Draft, Item, Orphan, build
 from pyplay.scheduler.graph.model import Dependency, Reason

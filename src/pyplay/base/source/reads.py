@@ -144,7 +144,9 @@ READS = (
         "ansible_failed_task ansible_failed_result", "scheduler.results: the failure, for a rescue", SetBy.PLAYBOOKS
     ),
     VariableRead(
-        "ansible_play_batch", "planning.observe.overlaps: only its length; a magic variable outranks facts", SetBy.HOSTS
+        "ansible_play_batch",
+        "planning.worker.observe.overlaps: only its length; a magic variable outranks facts",
+        SetBy.HOSTS,
     ),
     VariableRead("pyplay_ansible", "tasks.ansible_core.programs: the ansible-playbook to run", SetBy.USERS),
     VariableRead("pyplay_parallel", "tasks.loops: how many items of a loop run at once", SetBy.PLAYBOOKS),

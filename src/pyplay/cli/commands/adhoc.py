@@ -55,7 +55,7 @@ def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
     from pyplay.commands.plain_run import mode_of, observing_of  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.run import adhoc, opening  # noqa: PLC0415
-    from pyplay.run.remembering.command import remembered  # noqa: PLC0415
+    from pyplay.run.history_recording.command import remembered  # noqa: PLC0415
 
     reporters = partial(adhoc.reporters, one_line=params["one_line"])
     project, console = opening.open_project(o.request(params), o.caller(params), choose_reporters=reporters)

@@ -10,13 +10,13 @@ from click.core import ParameterSource
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.commands.plan import PLANNING_OPTIONS, check_options
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, LOCKOUT
 
 APPLY_OPTIONS = (
     *LOCK,
     *LOCKOUT,
-    meanings.auto_approve(),
+    shared_options.auto_approve(),
     o.option(
         "--strict",
         is_flag=True,
@@ -43,7 +43,7 @@ def command(**params: Any) -> int:
     used with it.
     """
     from pyplay.commands import plan_and_apply  # noqa: PLC0415  # --help needs none of it
-    from pyplay.planning.file.archive import is_plan_file  # noqa: PLC0415
+    from pyplay.plan.file.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
     paths = params["playbooks"]
@@ -63,7 +63,7 @@ def _overrides(context: click.Context) -> dict[str, Any]:
 
     They may change how hosts are reached and what is shown, but never what the saved plan does.
     """
-    from pyplay.planning.file.overrides import PASSWORD_OPTIONS  # noqa: PLC0415  # --help needs none of it
+    from pyplay.plan.file.overrides import PASSWORD_OPTIONS  # noqa: PLC0415  # --help needs none of it
 
     own = click.command()(o.shared(APPLY_OPTIONS, o.CONNECTION)(lambda: None)).params
     allowed = _OVERRIDABLE.union(*PASSWORD_OPTIONS) | {parameter.name for parameter in own}

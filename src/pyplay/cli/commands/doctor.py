@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     "--portable", is_flag=True, help="Also list the syntax that ansible-core would reject, and portable alternatives."
 )
 @o.option("--executor", metavar="URL", help="Also check this cluster's broker, certificates, workers and zones.")
-@o.shared(meanings.TEXT_OR_JSON, o.INVENTORY_SOURCES, o.LIMIT, o.PROJECT, o.VAULT, o.COMMON)
+@o.shared(shared_options.TEXT_OR_JSON, o.INVENTORY_SOURCES, o.LIMIT, o.PROJECT, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check whether a project can switch to pyplay, without contacting a host."""
@@ -38,7 +38,7 @@ def command(**params: Any) -> int:
         scope = Scope(_unknown, line.show, params["portable"])
         findings = examine(o.request({**params, "verbose": 0}), o.caller(params), scope)
     if params["as_json"]:
-        click.echo(json.dumps(meanings.versioned(findings.document()), indent=2))
+        click.echo(json.dumps(shared_options.versioned(findings.document()), indent=2))
     else:
         click.echo(findings.as_text(verbose=bool(params["verbose"])), nl=False)
     return 0 if findings.is_ready else 1

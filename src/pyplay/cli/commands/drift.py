@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 DRIFT_OPTIONS = (
     *FORMAT,
     *NO_DIFF,
-    meanings.exit_code("there is drift", default=True),
+    shared_options.exit_code("there is drift", default=True),
     o.option("--accept", is_flag=True, help="Record the current state in the ledger. No host is changed."),
     o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )
@@ -52,8 +52,8 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     """Find and show the drift that a command's options select, and return the exit code."""
     from pyplay.commands.drift import masked_drift, owners_of_stacks  # noqa: PLC0415  # --help needs none of it
     from pyplay.language.inventory.patterns import select_names  # noqa: PLC0415
+    from pyplay.run.history_recording.command import Remembering  # noqa: PLC0415
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
-    from pyplay.run.remembering.command import Remembering  # noqa: PLC0415
     from pyplay.run.status_notes import of_drift  # noqa: PLC0415
 
     output_format = format_of(params)

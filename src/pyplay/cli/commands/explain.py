@@ -7,12 +7,12 @@ from typing import Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 
 _EXPLAIN = (
     o.option("--playbook-dir", metavar="DIRECTORY", help="Without a playbook: also read this directory's group_vars."),
     o.option("--reveal", is_flag=True, help="Show vault values, which are masked by default."),
-    *meanings.TEXT_OR_JSON,
+    *shared_options.TEXT_OR_JSON,
 )
 
 
@@ -30,6 +30,6 @@ def command(**params: Any) -> int:
 
     found = explain(o.request(params), o.caller(params), params["host"], params["variable"], reveal=params["reveal"])
     click.echo(
-        json.dumps(meanings.versioned(found), indent=2) + "\n" if params["as_json"] else as_text(found), nl=False
+        json.dumps(shared_options.versioned(found), indent=2) + "\n" if params["as_json"] else as_text(found), nl=False
     )
     return 1 if all(place["state"] in ("undefined", "error") for place in found["places"]) else 0

@@ -9,18 +9,18 @@ from click.core import ParameterSource
 
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.report_options import format_of
 
 GRAPH_OPTIONS = (
     o.option("--host", metavar="HOST", help="Show only this host's graphs."),
-    *meanings.formats(
+    *shared_options.formats(
         "dot", "mermaid", "json", "svg", "text", text="The default is dot, or text with --audit. svg needs Graphviz."
     ),
     o.option("--plan", metavar="FILE", help="Show the playbooks of a saved plan, with its changes."),
     o.option("--all-edges", is_flag=True, help="Also show transitive dependencies."),
     o.option("--audit", is_flag=True, help="List unordered tasks that share a resource."),
-    meanings.exit_code("--audit finds such tasks", default=True),
+    shared_options.exit_code("--audit finds such tasks", default=True),
 )
 
 

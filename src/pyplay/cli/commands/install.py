@@ -12,7 +12,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.install_options import (
     FORCE,
     LOCK_OPTIONS,
@@ -97,7 +97,7 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
 @_PATH
 @o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server (a URL, or a name in server_list).")
 @o.option("--pre", is_flag=True, help="Include pre-releases.")
-@o.shared(meanings.TEXT_OR_JSON, o.COMMON)
+@o.shared(shared_options.TEXT_OR_JSON, o.COMMON)
 def outdated(**flags: Any) -> int:
     """List the installed roles and collections that have newer versions. With -r, check the lock file instead."""
     if flags["requirements"] and flags["path"]:
@@ -107,7 +107,7 @@ def outdated(**flags: Any) -> int:
     sets = read_sets({**flags, "locked": bool(flags["requirements"])})
     updates = [update for update in operations.updates(sets, flags["path"]) if update and not update.is_current]
     if flags["as_json"]:
-        click.echo(json.dumps(meanings.versioned(map(asdict, updates))))
+        click.echo(json.dumps(shared_options.versioned(map(asdict, updates))))
     for update in () if flags["as_json"] else updates:
         versions = f" -> {update.wanted}" * (update.wanted != update.current)
         versions += f" (latest: {update.latest})" * (update.latest != update.wanted)

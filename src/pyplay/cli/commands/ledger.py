@@ -21,7 +21,7 @@ import yaml
 from pyplay.base.wrapping import terminal_columns, wrap_for
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead
@@ -29,12 +29,12 @@ from pyplay.ledger.moves import move_of
 from pyplay.ledger.runs import holders_of_running, read_runs
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
-from pyplay.planning.edit import editing
-from pyplay.planning.record.opening import check_workspace, open_ledger
+from pyplay.recording.controller.opening import check_workspace, open_ledger
+from pyplay.recording.edit import editing
 from pyplay.report.shown import one_line
 from pyplay.run.history.queries import Document, with_run_keys
+from pyplay.run.history_recording.command import remember_findings
 from pyplay.run.opening import open_quietly
-from pyplay.run.remembering.command import remember_findings
 from pyplay.run.request import REQUEST_FIELDS
 from pyplay.run.status_notes import of_moves
 
@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     Subcommand = Callable[..., None]
 
 _YAML_WIDTH, _YAML_OVERRUN = 120, 20
-_JSON = meanings.TEXT_OR_JSON
+_JSON = shared_options.TEXT_OR_JSON
 _KEYS = (*OF_STACK, click.argument("keys", nargs=-1, required=True, metavar="KEY..."))
 
 
@@ -95,7 +95,7 @@ def _print_line(line: str) -> None:
 
 def _print_row(document: Mapping[str, Any], line: str, *, as_json: bool) -> None:
     if as_json:
-        sys.stdout.write(json.dumps(meanings.versioned(document)) + "\n")
+        sys.stdout.write(json.dumps(shared_options.versioned(document)) + "\n")
     else:
         _print_line(line)
 
@@ -142,7 +142,7 @@ def show(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool
     flow_style, width = (False, columns - _YAML_OVERRUN) if columns and columns <= _YAML_WIDTH else (None, _YAML_WIDTH)
     for entry in entries:
         details = details_of(ledger, entry)
-        line = json.dumps(meanings.versioned(details) if as_json else details)
+        line = json.dumps(shared_options.versioned(details) if as_json else details)
         as_yaml = functools.partial(yaml.safe_dump, sort_keys=False, default_flow_style=flow_style, width=width)
         sys.stdout.write(line + "\n" if as_json else as_yaml([json.loads(line)]))
 
@@ -298,7 +298,7 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
 def import_resources(**params: Any) -> int:
     """Add existing resources that the playbooks declare to the ledger."""
     from pyplay.commands.plan_and_apply import import_existing  # noqa: PLC0415  # the other subcommands run no task
-    from pyplay.planning.edit.importing import skipped_note  # noqa: PLC0415
+    from pyplay.recording.edit.importing import skipped_note  # noqa: PLC0415
 
     plan, entries = import_existing(o.request(params), o.caller(params), patterns=params["only"], own=params["own"])
     _print_entries("Imported", entries)

@@ -11,7 +11,7 @@ import click
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.install_options import (
     LOCK_OPTIONS,
     UPGRADE,
@@ -165,7 +165,7 @@ def list_(directory: str, **_flags: Any) -> int:
 @o.option(
     "--keep", type=click.IntRange(min=1), required=True, metavar="N", help="Number of versions of each package to keep."
 )
-@meanings.check("dry_run")
+@shared_options.check("dry_run")
 @o.shared(o.COMMON)
 @click.argument("directory")
 def prune(directory: str, *, keep: int, dry_run: bool, **_flags: Any) -> int:
@@ -178,7 +178,7 @@ def prune(directory: str, *, keep: int, dry_run: bool, **_flags: Any) -> int:
 
 @command.command()
 @o.option("-f", "--force", is_flag=True, help="Remove it even if another role or collection needs it.")
-@meanings.check("dry_run")
+@shared_options.check("dry_run")
 @o.shared(o.COMMON)
 @click.argument("directory")
 @click.argument("name")

@@ -10,7 +10,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 
 SEARCH_OPTIONS = (
     o.option(
@@ -35,7 +35,7 @@ def command() -> None:
     metavar="ARGS",
     help="Module arguments: key=value pairs, JSON, or @FILE with JSON.",
 )
-@meanings.check()
+@shared_options.check()
 @o.option("-D", "--diff", is_flag=True, help="Show differences.")
 @o.option("--python", "interpreter", metavar="PATH", help="The interpreter (default: discovered as on hosts).")
 @o.shared(SEARCH_OPTIONS, o.COMMON)
@@ -53,7 +53,7 @@ def run(**params: Any) -> int:
 
 
 @command.command()
-@meanings.output("The output file (default: NAME.pyz in this directory).")
+@shared_options.output("The output file (default: NAME.pyz in this directory).")
 @o.shared(SEARCH_OPTIONS, o.COMMON)
 @click.argument("module")
 def pack(**params: Any) -> int:

@@ -10,7 +10,7 @@ import click
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import PLAYBOOK, TAGS
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import PRUNE, STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, refuse_other_options, show
 
@@ -38,7 +38,7 @@ TARGET = (
     ),
 )
 _REFUSED = (  # parsed only so that `check_options` can say what to do instead
-    meanings.check(hidden=True),
+    shared_options.check(hidden=True),
     o.option("--step", is_flag=True, hidden=True),
 )
 PLANNING_OPTIONS = (
@@ -58,10 +58,10 @@ PLANNING_OPTIONS = (
     o.COMMON,
 )
 OUTPUT_OPTIONS = (
-    meanings.output("Save the plan, for `pyplay show` and `pyplay apply`."),
+    shared_options.output("Save the plan, for `pyplay show` and `pyplay apply`."),
     *FORMAT,
     *NO_DIFF,
-    meanings.exit_code("the plan has changes"),
+    shared_options.exit_code("the plan has changes"),
     o.option("--destroy", is_flag=True, help="Plan what `pyplay destroy` would do."),
     o.option("--refresh-only", is_flag=True, help="Show drift instead, as `pyplay drift` does."),
 )

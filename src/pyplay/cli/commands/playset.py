@@ -14,7 +14,7 @@ import click
 from pyplay.base.source import inputs
 from pyplay.cli import options as o
 from pyplay.cli.options import PositiveInt, option
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import WORKSPACE
 
 if TYPE_CHECKING:
@@ -28,8 +28,8 @@ FILE = (
     *WORKSPACE,
 )
 APP = (option("--app", multiple=True, metavar="NAME", help="Only this application. Can be repeated."),)
-JSON = meanings.TEXT_OR_JSON
-CHECK = (meanings.check("dry_run"),)
+JSON = shared_options.TEXT_OR_JSON
+CHECK = (shared_options.check("dry_run"),)
 SOURCES = (
     option(
         "-i",
@@ -74,7 +74,7 @@ def render(**params: Any) -> int:
 
 
 @command.command()
-@meanings.exit_code("a sync would change something")
+@shared_options.exit_code("a sync would change something")
 @o.shared(FILE, APP, JSON, SOURCES, HOSTS)
 def plan(**params: Any) -> int:
     """Show what a sync would do to applications and hosts."""
@@ -138,7 +138,7 @@ def adopt(**params: Any) -> int:
     default=None,
     help="Whether to run on_delete and destroy the applications' resources (default: set by preserve_on_deletion).",
 )
-@meanings.auto_approve("Destroy resources without asking.")
+@shared_options.auto_approve("Destroy resources without asking.")
 @o.shared(FILE, APP, CHECK, WINDOWS, SOURCES, HOSTS)
 def delete(**params: Any) -> int:
     """Remove applications from the ledger. By default their hosts are left alone."""

@@ -11,7 +11,7 @@ import click
 from pyplay.base.wrapping import wrap_for
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import RESUMABLE
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -20,10 +20,10 @@ _OPTIONS = (
     o.option("--from", "start", metavar="TASK", help="Restart at this earlier task, on the hosts that reached it."),
     o.option("-l", "--limit", metavar="PATTERN", help="Resume only these hosts; the others can be resumed later."),
     o.option("--done", metavar="PATTERN", help="On these hosts, treat the task with an unknown outcome as finished."),
-    meanings.check(text="Show where each host would resume, and change nothing."),
-    meanings.auto_approve("Skip the confirmation, even if the playbook changed or an outcome is unknown."),
+    shared_options.check(text="Show where each host would resume, and change nothing."),
+    shared_options.auto_approve("Skip the confirmation, even if the playbook changed or an outcome is unknown."),
     o.option("--list", "as_list", is_flag=True, help="List the runs that can be resumed, and exit."),
-    *meanings.TEXT_OR_JSON,
+    *shared_options.TEXT_OR_JSON,
     o.option("--discard", is_flag=True, help="Delete the run's checkpoint instead of resuming it."),
     o.option("-e", "--extra-vars", multiple=True, metavar="VARS", help="Variables to add to those of the stopped run."),
     o.option("-D", "--diff", is_flag=True, help="Show how files change."),
@@ -69,7 +69,7 @@ def _list(*, as_json: bool) -> int:
 
     runs = describe_all()
     if as_json:
-        click.echo(json.dumps(meanings.versioned(with_run_keys(runs)), indent=2))
+        click.echo(json.dumps(shared_options.versioned(with_run_keys(runs)), indent=2))
     elif runs:
         click.echo(wrap_for(sys.stdout, "\n".join(map(_text_of, runs))))
     else:

@@ -16,7 +16,7 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
 from pyplay.base.wrapping import wrap, wrap_for
 from pyplay.cli import options as o
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.cli.tools.ledger_options import OF_STACK, WORKSPACE
 from pyplay.run.history import text, trimming
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.diagnostics.model import Diagnostic
 
-_JSON = o.shared(meanings.TEXT_OR_JSON)
+_JSON = o.shared(shared_options.TEXT_OR_JSON)
 _DIFFS = o.option("-D", "--diff", "diffs", is_flag=True, help="Include the diffs that the run printed.")
 _RUN = click.argument("run", default="last")
 _SPAN = (
@@ -111,7 +111,7 @@ def _details(run: str, *, diffs: bool) -> Document:
 
 def _write(document: object, lines: Callable[[Any], Iterable[str]], *, as_json: bool) -> None:
     if as_json:
-        sys.stdout.write(json.dumps(meanings.versioned(document), indent=2) + "\n")
+        sys.stdout.write(json.dumps(shared_options.versioned(document), indent=2) + "\n")
     else:
         sys.stdout.writelines(wrap_for(sys.stdout, f"{line}\n") for line in lines(document))
 
@@ -187,7 +187,7 @@ def changes(*, path: str | None, as_json: bool, count: int | None, **wanted: Any
     )
 
 
-@_subcommand("report", _RUN, meanings.output("The file to write.", required=True), _DIFFS)
+@_subcommand("report", _RUN, shared_options.output("The file to write.", required=True), _DIFFS)
 def report(*, run: str, output: str, diffs: bool) -> None:
     """Write a report of a run as a self-contained HTML page."""
     from pyplay.run.history.page import report_page  # noqa: PLC0415  # only this command needs it

@@ -9,7 +9,7 @@ import click
 
 from pyplay.base.wrapping import wrap
 from pyplay.cli import options as o
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.cli.tools.ledger_options import WORKSPACE
 from pyplay.report.shown import one_line
@@ -33,9 +33,9 @@ _OPTIONS = (
         metavar="STATE",
         help=f"Show only rows in this state: {', '.join(STATES)}, or `problem` for any problem. Can be repeated.",
     ),
-    *meanings.formats("text", "json", "names", "prometheus", "html", old=("table",)),
-    meanings.output("Write to this file, and replace it atomically.", default="-"),
-    meanings.exit_code("any of the shown hosts has a problem"),
+    *shared_options.formats("text", "json", "names", "prometheus", "html", old=("table",)),
+    shared_options.output("Write to this file, and replace it atomically.", default="-"),
+    shared_options.exit_code("any of the shown hosts has a problem"),
     o.option(
         "--retire",
         "retires",

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.cli import options as o
-from pyplay.planning.render.pictures import pictures
+from pyplay.plan.render.pictures import pictures
 from pyplay.report.shown import printable
 from pyplay.run.dependencies import analyses_of
 from pyplay.run.opening import open_quietly
@@ -22,7 +22,7 @@ from pyplay.scheduler.graph.formats import format_document
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.planning.model.steps import Plan
+    from pyplay.plan.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 

@@ -4,7 +4,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.options import Seconds, option
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 
 WORKSPACE = (option("--workspace", metavar="NAME", help="Use this workspace of the ledger."),)
 STACK = (option("--stack", metavar="NAME", help="The stack name in the ledger (default: the playbook's path)."),)
@@ -28,8 +28,8 @@ PRUNE = (
     _WITH_DATA,
 )
 _CONFIRMATION_OPTIONS = (
-    meanings.auto_approve(),
-    meanings.check(),
+    shared_options.auto_approve(),
+    shared_options.check(),
     o.option("-D", "--diff", is_flag=True, help="Show how files change."),
     _WITH_DATA,
 )

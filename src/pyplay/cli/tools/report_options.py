@@ -9,7 +9,7 @@ from click.core import ParameterSource
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
-from pyplay.cli.tools import meanings
+from pyplay.cli.tools import shared_options
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -17,7 +17,9 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.run.console import Console
 
-FORMAT = meanings.formats("text", "json", "markdown", text="The output format; markdown is for pull request comments.")
+FORMAT = shared_options.formats(
+    "text", "json", "markdown", text="The output format; markdown is for pull request comments."
+)
 NO_DIFF = (o.option("--no-diff", is_flag=True, help="Omit file contents from the output."),)
 
 
@@ -35,10 +37,10 @@ def show(
     """Write the document of a plan, or of a drift report."""
     import json  # noqa: PLC0415  # --help needs none of it
 
-    from pyplay.planning.render import drift_text, markdown, plan_text  # noqa: PLC0415
+    from pyplay.plan.render import drift_text, markdown, plan_text  # noqa: PLC0415
 
     if no_diff:
-        from pyplay.planning.render.document import without_diffs  # noqa: PLC0415
+        from pyplay.plan.render.document import without_diffs  # noqa: PLC0415
 
         document = without_diffs(document)
     output = console.output if output_format == "text" else console.verbatim_output

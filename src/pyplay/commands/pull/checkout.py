@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.planning.lifecycle.modes import plain_mode
+from pyplay.lifecycle.modes import plain_mode
 from pyplay.run import adhoc
 from pyplay.run.opening import open_project
 from pyplay.run.request import RunRequest

@@ -21,8 +21,8 @@ from pyplay.commands.pull.checkout import check_out
 from pyplay.commands.pull.own_work import check_remote_has_all
 from pyplay.language.inventory.patterns import HostNames, split_pattern
 from pyplay.run.history.findings import IDLE, UPDATE, Finding
+from pyplay.run.history_recording.command import Remembering, remember_findings
 from pyplay.run.opening import open_quietly
-from pyplay.run.remembering.command import Remembering, remember_findings
 from pyplay.run.request import RunRequest
 
 if TYPE_CHECKING:

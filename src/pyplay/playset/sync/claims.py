@@ -7,7 +7,7 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Claim, Key
-from pyplay.planning.render.document import HIDDEN
+from pyplay.plan.render.document import HIDDEN
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.sync.store import APPLICATION
 from pyplay.remote.module_utils.no_log import MASK

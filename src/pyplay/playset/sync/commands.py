@@ -12,7 +12,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.templating.syntax import has_template
-from pyplay.planning.render.plan_text import PlanText
+from pyplay.plan.render.plan_text import PlanText
 from pyplay.playset.application import passed_parameters
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.errors import PlaysetError

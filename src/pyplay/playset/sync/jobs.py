@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.ledger.projects import has_resources
-from pyplay.planning.render.removals_text import totals_text, write_removals
+from pyplay.plan.render.removals_text import totals_text, write_removals
 from pyplay.playset.errors import summary
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Job, JobEnd, Member, Rollout

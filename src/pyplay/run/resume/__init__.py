@@ -12,7 +12,7 @@ run is killed, `stops` adds a conclusion. `recovery` makes the checkpoint from t
 To resume, the scheduler runs the playbooks from the start, while `replay` answers with the steps' results instead of
 running their tasks. Includes, blocks, batches, variables and notifications thus rebuild themselves.
 
-That is safe only while the project and the hosts are what they were. So a `rehearsal` first replays without any host,
+That is safe only while the project and the hosts are what they were. So a `dry_run` first replays without any host,
 and compares the tasks (`fingerprints`), the settings (`configuration`) and the addresses (`routes`). The user decides
 about each difference, and about each task in doubt.
 

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.run.remembering.command import is_root_in_users_home
+from pyplay.run.history_recording.command import is_root_in_users_home
 from pyplay.run.resume import checkpoint_files
 
 if TYPE_CHECKING:

@@ -16,8 +16,8 @@ from pyplay.language.templating.scope import MapScope
 from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.unknowns.environment import PlanEnvironment
 from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown, UnknownUseError
-from pyplay.planning.model.conditions import truth_of
-from pyplay.planning.model.values import Pending, agrees, to_stored
+from pyplay.plan.model.conditions import truth_of
+from pyplay.plan.model.values import Pending, agrees, to_stored
 from pyplay.plugins.api.standard import standard_environment
 
 PLAN, RUN = (standard_environment(Settings(), kind=kind) for kind in (PlanEnvironment, TemplateEnvironment))

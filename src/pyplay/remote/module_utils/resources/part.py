@@ -175,7 +175,7 @@ class PartSurvey(PathSurvey):
     def undo_live_state(_context, _item, _selector):
         """When a part is undone, also restore what it has done to the running system. Return whether that was needed.
 
-        `undo.take_back` explains the `item`.
+        `undo.revert` explains the `item`.
         """
         return False
 

@@ -1,6 +1,6 @@
 """Remove a git or Subversion working copy that pyplay created, unless it has local changes.
 
-An `item` describes one resource to undo. `take_back` lists its keys.
+An `item` describes one resource to undo. `revert` lists its keys.
 """
 
 import os

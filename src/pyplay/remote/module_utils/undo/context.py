@@ -1,4 +1,4 @@
-"""The state and helpers that are shared by all removals in one call of the internal module `take_back`.
+"""The state and helpers that are shared by all removals in one call of the internal module `revert`.
 
 In check mode nothing is changed. Instead, the context remembers what would have been removed or rewritten, so that
 later removals see the host as it would be by then.

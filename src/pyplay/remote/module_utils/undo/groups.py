@@ -1,6 +1,6 @@
 """Check whether a group may be removed. The removal itself is done afterwards by the module `group`.
 
-An `item` describes one resource to undo. `take_back` lists its keys.
+An `item` describes one resource to undo. `revert` lists its keys.
 """
 
 import pwd

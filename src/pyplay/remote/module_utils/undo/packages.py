@@ -3,7 +3,7 @@
 apt-get and dnf remove them, so that their protections, hooks and records apply. Both would also remove whatever depends
 on a package, so each removal is simulated first, and is made only if it affects nothing else.
 
-An `item` describes one package to remove. `take_back` lists its keys.
+An `item` describes one package to remove. `revert` lists its keys.
 """
 
 import hashlib

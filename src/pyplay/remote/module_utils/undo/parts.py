@@ -1,6 +1,6 @@
 """Undo changes to *parts* of text files: lines, blocks, keys, cron jobs, kernel parameters and mounts.
 
-An `item` describes one part to undo. `take_back` lists its keys.
+An `item` describes one part to undo. `revert` lists its keys.
 """
 
 import os

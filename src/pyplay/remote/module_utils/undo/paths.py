@@ -1,6 +1,6 @@
 """Remove a path that pyplay created, or restore a path that it changed.
 
-An `item` describes one path to undo. `take_back` lists its keys.
+An `item` describes one path to undo. `revert` lists its keys.
 """
 
 import os

@@ -1,4 +1,4 @@
-"""Save a path before `take_back` removes or restores it, so that this can be undone like the change of a task."""
+"""Save a path before `revert` removes or restores it, so that this can be undone like the change of a task."""
 
 import os
 from typing import Any

@@ -42,7 +42,7 @@ def running(module: object, paths: list) -> list:
 def needed_by_service(item, paths):
     """Return a LeftInPlace if removing `paths` would leave a service without any unit file, else None.
 
-    `item` describes the resource that is being removed (see `take_back`). `item["neighbours"]` lists the services to
+    `item` describes the resource that is being removed (see `revert`). `item["neighbours"]` lists the services to
     check.
     """
     removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}

@@ -24,7 +24,7 @@ _OPTIONS = Options("pyplay.builtin.data", OPTIONS)
 async def run(call: ActionCall) -> Result:
     """Return the value as `output`.
 
-    No host is contacted, because `planning.lifecycle` intercepts the module call.
+    No host is contacted, because `lifecycle` intercepts the module call.
     """
     _OPTIONS.check(call.args)
     value = call.args.get("input")

@@ -1,0 +1,215 @@
+"""Print the removals of `--prune`, `destroy` and `undo` as text. The input comes from `removals_document`.
+
+The user approves from this text. So each removal, such as `- path /etc/motd`, also gives its reason, and a kept
+resource gets the command line that removes it, if there is one.
+
+`cause_lines` and `owed_lines` give the lines that come before a plan's summary.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.ledger.model import ACTION
+from pyplay.plan.render.host_names import HostNames
+from pyplay.plan.render.lines import INDENT, Line, detail, diff_lines, title
+from pyplay.plan.render.merging import HostLines
+from pyplay.plan.render.sections import Sections
+from pyplay.report.shown import join_names, one_line
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.report.output import Output
+
+
+class _Style(NamedTuple):
+    """How a disposition is shown. `suffix` follows the resource's name, and `label` the number in the totals."""
+
+    sign: str
+    colour: str
+    suffix: str
+    label: str
+
+
+_STYLES = {  # by `_style_of`
+    "remove": _Style("-", "diff-", "", "to remove"),
+    "restore": _Style("~", "changed", ", restored", "to restore"),
+    "forget": _Style(".", "skip", ", forgotten", "to forget"),
+    "left": _Style(".", "warn", ", left in place", "to leave in place"),
+    "return": _Style("+", "diff+", ", restored", "to restore"),
+    "lost": _Style("x", "error", ", cannot be restored", "cannot be restored"),
+    "keep": _Style("=", "", ", kept", "to keep"),
+    "fail": _Style("x", "error", ", fails", "failed"),
+}
+_UNPROBED_STYLES = _STYLES | {  # only the host knows whether a removal is safe
+    "remove": _Style("-", "diff-", ", may be removed", "may be removed"),
+    "restore": _Style("~", "changed", ", may be restored", "may be restored"),
+}
+_MEANINGS = {
+    "restore": "~ restored: reverted to its previous state",
+    "keep": "= kept: not changed, and still managed by pyplay",
+    "left": ". left in place: not changed and no longer managed, but still listed in the ledger",
+    "forget": ". forgotten: not changed, and no longer listed in the ledger",
+}
+_UNPROBED_NOTE = "Modified or non-empty orphans are not removed. To check, plan with --prune."
+_HANDLERS = (  # the key under which a removal lists them, their sign, their colour, and a note
+    ("handlers", "!", "changed", "runs after the removals"),
+    ("handlers_pending", ".", "warn", "runs in the next apply"),
+    ("handlers_not_run", ".", "warn", "not run, so the change may not take effect"),
+)
+_IN_BATCH = "runs in the host's batch"
+_MAX_CAUSES = 10
+_MAX_KINDS = 4
+_MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
+
+
+def write_removals(output: Output, document: JsonObject, heading: str = "", *, is_probed: bool = True) -> None:
+    """Write each removal once, under its hosts, and then the notes.
+
+    `heading` is printed before the host names of a section. `is_probed` says whether the hosts have tried the removals
+    in check mode. If they have not, the text promises no removal.
+    """
+    texts = [
+        HostLines(group["hosts"], list(removal_lines(output, group["removals"], is_probed=is_probed)))
+        for group in document["groups"]
+    ]
+    Sections(output, document).write(texts, heading=heading)
+    used = {_style_of(each) for group in document["groups"] for each in group["removals"] if each["kind"] != ACTION}
+    for style, meaning in _MEANINGS.items():
+        if style in used:
+            output.line(meaning)
+    if not is_probed and (document["totals"]["remove"] or document["totals"]["restore"]):
+        output.line(_UNPROBED_NOTE + "\n")
+    for note in document["notes"]:
+        output.line(one_line(note))
+
+
+def owed_lines(owed: Sequence[JsonObject]) -> list[str]:
+    """Return a line for each debt in an `owed_document`."""
+    return [one_line(f"On {join_names(each['hosts'])}, {each['text']}.") for each in owed]
+
+
+def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
+    """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
+    styles = _STYLES if is_probed else _UNPROBED_STYLES
+    counts = {style.label: 0 for style in styles.values()}  # styles with the same label are counted together
+    for group in document["groups"]:
+        for removal in group["removals"]:
+            counts[styles[_style_of(removal)].label] += len(group["hosts"])
+    return ", ".join(f"{count} {label}" for label, count in counts.items() if count)
+
+
+def _name_of(removal: JsonObject) -> str:
+    return f"{removal['kind']} {removal.get('label', removal['id'])}"
+
+
+def _style_of(removal: JsonObject) -> str:
+    """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
+    disposition: str = removal["fate"]
+    if removal.get("returns"):  # an undo is to bring the resource back
+        return {"restore": "return", "keep": "lost"}.get(disposition, disposition)
+    return "left" if removal.get("remains") else disposition
+
+
+def cause_lines(output: Output, document: JsonObject, *, is_probed: bool = True) -> list[str]:
+    """Return the lines that lead a summary: the removals by cause, what is lost, and what may lock pyplay out."""
+    styles = _STYLES if is_probed else _UNPROBED_STYLES
+    hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by their counted removals, and the cause
+    for group in document["groups"]:
+        by_cause: defaultdict[str, list[JsonObject]] = defaultdict(list)
+        for removal in group["removals"]:
+            if "cause" in removal:
+                by_cause[removal["cause"]].append(removal)
+        for cause, removals in sorted(by_cause.items(), key=lambda pair: -len(pair[1])):
+            hosts[_counted_by_label(removals, styles), cause] += group["hosts"]
+    names = HostNames(document, output)
+    condition = "" if is_probed else " if you add --prune"
+    lines = [f"On {names.of(affected)}, {counted}{condition}: {cause}" for (counted, cause), affected in hosts.items()]
+    if len(lines) > _MAX_CAUSES and not output.verbosity:
+        lines[_MAX_CAUSES:] = [f"… and {len(lines) - _MAX_CAUSES} more; -v lists them"]
+    removals = (removal for group in document["groups"] for removal in group["removals"])
+    lost = list(dict.fromkeys(_name_of(each) for each in removals if "loss" in each))
+    if lost:
+        lines.append(f"Undo cannot fully restore {join_names(lost)}.")
+    risks = [(group, each) for group in document["groups"] for each in group["removals"] if "may_lock_out" in each]
+    if risks:
+        affected = names.of([*dict.fromkeys(host for group, _ in risks for host in group["hosts"])])
+        needed = join_names([*dict.fromkeys(_name_of(each) for _, each in risks)])
+        lines.append(f"Warning: this may lock you out of {affected}. Logging in or using sudo may require {needed}.")
+        lines.append("Make sure you have other access, or keep those resources with `lifecycle: {destroy: false}`.")
+    return list(map(one_line, lines))
+
+
+def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:
+    """Return a text such as `3 users and 1 group to remove, 1 path to leave in place`."""
+    by_label: dict[str, list[JsonObject]] = {style.label: [] for style in styles.values()}
+    for removal in removals:
+        by_label[styles[_style_of(removal)].label].append(removal)
+    return ", ".join(f"{_counted(group)} {label}" for label, group in by_label.items() if group)
+
+
+def _counted(removals: Sequence[JsonObject]) -> str:
+    """Return a text such as `3 users and 1 group`, or `28 resources` if there are many kinds."""
+    counts = Counter(removal["kind"] for removal in removals)
+    if len(counts) > _MAX_KINDS:
+        counts = Counter(resource=len(removals))
+    *others, last = (f"1 {kind}" if count == 1 else f"{count} {kind}s" for kind, count in reversed(counts.items()))
+    return f"{', '.join(others)} and {last}" if others else last
+
+
+def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[Line]:
+    """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
+    styles = _STYLES if is_probed else _UNPROBED_STYLES
+    implied_counts: Counter[str] = Counter()  # by task
+    for removal in removals:
+        yield from _action_lines(removal, "before_destroy")
+        is_plain = _style_of(removal) in ("remove", "return") and not (removal["reason"] or "loss" in removal)
+        if removal["implied"] and removal["kind"] == "path" and is_plain and not output.verbosity:
+            implied_counts[removal["task"]] += 1
+            if implied_counts[removal["task"]] > _MAX_IMPLIED_PATHS and not removal["after_destroy"]:
+                continue
+        yield from _resource_lines(removal, styles[_style_of(removal)])
+        yield from _action_lines(removal, "after_destroy")
+    for task, count in implied_counts.items():
+        if count > _MAX_IMPLIED_PATHS:
+            yield title("-", f"{count - _MAX_IMPLIED_PATHS} more paths; -v lists them", "", f"side effect of: {task}")
+    for key, sign, colour, note in _HANDLERS:
+        is_in_batch = {name: "in_batch" in removal for removal in removals for name in removal.get(key, ())}
+        for name, in_batch in is_in_batch.items():
+            yield title(sign, f"handler: {name}", colour, _IN_BATCH if in_batch and key == "handlers" else note)
+
+
+def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
+    """Yield a line such as `- path /etc/motd  [Greet]`, and the details below it."""
+    task = ("side effect of: " if removal["implied"] else "") + removal["task"]
+    is_overwriting_archive = removal["kind"] == "archive" and _style_of(removal) == "restore"
+    suffix = ", only the added files are removed" if is_overwriting_archive else style.suffix
+    yield title(style.sign, _name_of(removal) + suffix, style.colour, task)._replace(may_be_grouped=True)
+    diff = removal.get("diff", "")
+    attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
+    details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
+    yield from (detail(text) for text in details if text)
+    if "loss" in removal and not removal.get("with_contents"):  # for a directory with data, `reason` names the loss
+        yield Line(f"{INDENT}cannot be undone: {removal['loss']}", colour="warn", exact=True)
+    if "may_lock_out" in removal:
+        yield Line(f"{INDENT}may be required to log in or use sudo", colour="warn")
+    if "command" in removal:
+        yield Line(f"{INDENT}to remove: {removal['command']}", exact=True)
+    if "forget_command" in removal:
+        yield Line(f"{INDENT}to stop tracking: {removal['forget_command']}", exact=True)
+    yield from diff_lines(diff)
+
+
+def _action_lines(removal: JsonObject, event: str) -> Iterator[Line]:
+    for name in removal[event]:
+        yield title("!", name, "changed", event)
+
+
+def _format_attribute(attribute: JsonObject) -> str:
+    sides = [side for side in (attribute["before"], attribute["after"]) if side is not None]
+    values = " -> ".join(side if side and isinstance(side, str) else json.dumps(side) for side in sides)
+    return f"{attribute['name']}: {values or '(not shown)'}"

@@ -1,0 +1,178 @@
+"""Add files to a plan's snapshot that the apply may need although the plan did not read them.
+
+The plan cannot evaluate some tasks, so it does not know which files they will read. For an undecided task with
+`src: "conf/{{ name }}.j2"`, this module adds all of `conf/`. A playbook may be located in a home directory, so only the
+usual source directories are included, and only up to a size limit.
+"""
+
+# ruff: noqa: PTH111, PTH118, PTH120  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from pyplay.base.source import inputs
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.lookups.search import candidates
+from pyplay.plan.model.snapshot import CONTENT, records_of
+from pyplay.plan.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
+from pyplay.remote.module_utils.secret_names import SECRET_WORD
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
+
+_MAX_BYTES = 64 << 20
+_MAX_PATHS = 20_000
+_FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils",
+            "templates", "files")  # fmt: skip
+_SUFFIXES = (".yml", ".yaml", ".j2")
+_ENV_LOOKUP = re.compile(rb"""env['"]\s{0,9},\s{0,9}['"](\w{1,200})['"]""")
+_NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
+
+
+class ExtraFiles:
+    """Adds files to `recorder`, which must be installed in `base/source/inputs.py`.
+
+    `passwords` holds the paths of password files, which are never added.
+    """
+
+    def __init__(self, recorder: Recorder, passwords: Iterable[str]) -> None:
+        self._records = recorder.records
+        self._credentials = {name for name, _ in records_of(self._records, CREDENTIAL)}
+        self._left_out = {os.path.realpath(os.path.expanduser(path)) for path in (*passwords, *self._credentials)}
+        self._seen: set[str] = set()
+        self._room = _MAX_BYTES
+
+    def add_project(self, directory: str) -> None:
+        """Add the sources of a playbook's directory or of a role."""
+        names = _listed(directory)
+        files_and_plugins = [
+            name for name in names if name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")
+        ]
+        folders = [name for name in _FOLDERS if name in names]
+        for name in (*files_and_plugins, *folders):
+            self.add_tree(os.path.join(directory, name))
+
+    def add_roles(self, directory: str) -> None:
+        """Add every role in `directory`."""
+        for name in _listed(directory):
+            self.add_project(os.path.join(directory, name))
+
+    def add_sources(self, task: Task, args: ModuleOptions, basedir: str) -> None:
+        """Add the files that the arguments of `task` name.
+
+        For a templated name such as `conf/{{ x }}.j2`, add the whole directory that is known (here, `conf/`).
+        """
+        traits = traits_of(task.resolved_action)
+        directories = [task.role.path] if task.role else []
+        directories.append(os.path.dirname(task.origin.path))
+        subdirectory = "tasks" if traits.statement else traits.subdir  # a statement is an include, for example
+        for name in _file_names(task, args):
+            for path in candidates(directories, basedir, subdirectory, name):
+                self.add_tree(os.path.normpath(path))
+        if source := plugin_source(task, args, basedir):
+            self.add_tree(source)
+
+    def add_tree(self, path: str) -> None:
+        """Add a file, or a whole directory tree. Links to directories below it are not entered."""
+        if path in self._seen or len(self._seen) >= _MAX_PATHS:
+            return
+        self._seen.add(path)
+        if inputs.is_link(path):
+            inputs.readlink(path)  # reading through `inputs` records the result
+        if inputs.is_file(path):
+            self._add_file(path)
+            return
+        for name in _listed(path):
+            below = os.path.join(path, name)
+            if name not in (".git", "__pycache__") and not (inputs.is_link(below) and inputs.is_dir(below)):
+                self.add_tree(below)
+
+    def _add_file(self, path: str) -> None:
+        size = inputs.stat(path).st_size
+        if f"{CONTENT} {path}" in self._records or size > min(MAX_FILE, self._room):
+            return
+        with suppress(OSError):
+            if os.path.realpath(path) not in self._left_out:
+                with inputs.open_on_disk(path) as file:
+                    content = file.read()
+                if b"PRIVATE KEY-----" not in content[:64]:
+                    self._records[f"{CONTENT} {path}"] = content
+                    self._room -= size
+
+    def add_variables(self) -> None:
+        """Add the environment variables that the recorded files look up by a literal name."""
+        environ = inputs.environ()
+        for _, content in records_of(self._records, CONTENT):
+            if not isinstance(content, bytes):
+                continue
+            for match in _ENV_LOOKUP.finditer(content):
+                name = match[1].decode()
+                line_start = content.rfind(b"\n", 0, match.start()) + 1
+                # Leave out the likes of `ansible_password: "{{ lookup('env', 'PW') }}"`.
+                is_password = _NAMES_A_PASSWORD.search(content[line_start : match.start()])
+                if name not in self._credentials and not is_password:
+                    environ.get(name)  # reading the variable records it
+
+
+def plugin_source(task: Task, args: ModuleOptions, basedir: str) -> str | None:
+    """Return the file of the project that the action plugin of a network module would open for `src`, if any."""
+    name = args.get("src")
+    if not traits_of(task.resolved_action).is_third_party or not isinstance(name, str):
+        return None
+    directory = task.role.path if task.role else basedir
+    for path in candidates([directory], basedir, "templates", name):
+        if path.startswith((f"{directory}/", f"{basedir}/")) and inputs.is_file(path):
+            return path
+    return None
+
+
+def _listed(directory: str) -> list[str]:
+    with suppress(OSError):
+        if inputs.is_dir(directory):
+            return sorted(inputs.listdir(directory))
+    return []
+
+
+def _uploads(args: ModuleOptions) -> list[str]:
+    """Return the files of a request: its `src`, and those of its form."""
+    names = [args.get("src")]
+    body = args.get("body")
+    if args.get("body_format") == "form-multipart" and is_map(body):
+        names += (field.get("filename") for field in body.values() if is_map(field) and field.get("content") is None)
+    return [name for name in names if name and isinstance(name, str)]
+
+
+def _file_names(task: Task, args: ModuleOptions) -> Iterator[str]:
+    """Yield the controller's files that `args` name. For a templated name, yield its known directory."""
+    if args.get("remote_src"):
+        return
+    traits = traits_of(task.resolved_action)
+    if traits.name == "uri":  # a plan sends no request, so it has not read what that uploads
+        yield from _uploads(args)
+    options = ("_raw_params", "file") if traits.statement else traits.local_file
+    for option in options:
+        value = args.get(option)
+        if not isinstance(value, str):
+            continue
+        is_templated = "{" in value
+        name, _, _ = value.partition("{")
+        if traits.text == "command":  # in `script: run.sh {{ x }}`, the file is the first word, and is not templated
+            with suppress(ValueError, IndexError):
+                first_word = shlex.split(name)[0]
+                is_templated = is_templated and first_word == name
+                name = first_word
+        if is_templated:
+            directory = os.path.normpath(os.path.dirname(name))
+            if not directory.startswith(("/", "~", ".")):  # only directories below the playbook's are added whole
+                yield directory
+        elif name:
+            yield name

@@ -1,0 +1,100 @@
+"""Prune a host of a rolling play in its own batch, while it is drained. `removal.rolling_prune` has chosen the orphans.
+
+If anything is not as planned, the orphans are left to the prune after all plays.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.language.playbook.sections import Section
+from pyplay.plan.model.steps import Verdict
+from pyplay.recording.controller.pending_handlers import stored_handlers
+from pyplay.removal.common.dispositions import describe
+from pyplay.removal.execute.debts import RemovalDebts
+from pyplay.removal.execute.notifying import pending_of
+from pyplay.removal.execute.partial_runs import registered_names
+from pyplay.removal.pruning import recheck_orphans
+from pyplay.report.shown import join_names
+from pyplay.scheduler.forwarding import ForwardingObserver
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.plan.model.removals import Removal
+    from pyplay.planning.controller.apply.apply_observer import Applier
+    from pyplay.planning.controller.apply.progress import ApplyProgress
+    from pyplay.recording.controller.recorded_runs import Recording
+    from pyplay.removal.execute.remover import Remover
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.iterator import PlayIterator
+
+
+class BatchPrune(ForwardingObserver):
+    """Makes the removals that have a `rolling_play`, just before that play flushes the handlers of its `tasks`."""
+
+    def __init__(self, progress: ApplyProgress, applier: Applier, remover: Remover, recording: Recording) -> None:
+        super().__init__(progress)
+        self._progress = progress
+        self._applier = applier
+        self._remover = remover
+        self._recording = recording
+        self._removals: defaultdict[tuple[str, str], list[Removal]] = defaultdict(list)  # by play and host
+        for removal in applier.plan.orphans.removals:
+            if removal.rolling_play:
+                self._removals[removal.rolling_play, removal.claim.host].append(removal)
+
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
+    ) -> None:
+        """Prune `hosts` if they have run the `tasks` of their play, and nothing has failed."""
+        batch = self._progress.batch
+        # Under the strategy `free`, other hosts may be in the middle of a task.
+        if self._removals and batch and task is batch.play.flush_points[1] and set(hosts).issuperset(batch.live):
+            has_trouble = self._remover.code or self._applier.contradicted or batch.context.failed_hosts.hosts
+            ready = () if has_trouble else (host for host in hosts if self._has_applied_all(batch, host))
+            if removals := [removal for host in ready for removal in self._removals[batch.play.address, host]]:
+                self._prune(batch, removals)
+        super().meta_reached(iterator, task, hosts, handlers)
+
+    def _has_applied_all(self, batch: Batch, host: str) -> bool:
+        """Whether `host` has orphans here, has had no failure, and has made all planned changes up to its handlers."""
+        if (batch.play.address, host) not in self._removals or host in self._progress.failures.hosts:
+            return False
+        post_tasks = Section(batch.play.post_tasks)
+        missed = (step for step in self._applier.not_applied(host) if step.verdict is Verdict.CHANGE)
+        return all(step.handler or step.address in post_tasks for step in missed)
+
+    def _prune(self, batch: Batch, planned: Sequence[Removal]) -> None:
+        remover, recording, progress = self._remover, self._recording, self._progress
+        recording.recorder.flush()  # a task may just have claimed an orphan
+        removals = list(recheck_orphans(remover, planned, recording.run))
+
+        # Record the debts and handlers before the removals, so that a crash cannot lose them.
+        stored = stored_handlers(remover.project, remover.console, remover.ledger, recording.stack)
+        keep_debts_of = RemovalDebts(remover, recording.stack, stored, recording.run).owe(removals)
+        stored.save({})
+        changed = registered_names(remover.project, [claim for removal in removals for claim in removal.claims])
+        for host, handlers in pending_of(removals, batch.rollout, {}).items():
+            progress.add_removed(host, handlers, (name for own_host, name in changed if own_host == host))
+        progress.write()
+        for host, _play, name in (handler for removal in removals for handler in removal.handlers):
+            self._applier.expect_handlers(host, batch.handlers.find(name))
+
+        done_before = len(remover.done)
+        batch.context.reporter.caught_up()
+        self._applier.note_removals()
+        remover.play, remover.throttle = batch.play, recording.throttle_of(batch.play.address)
+        try:
+            remover.carry_out(removals)
+        finally:
+            remover.play = None
+        done = remover.done[done_before:]
+        recording.recorder.changed += len(done)
+        keep_debts_of(done)
+        stored.save({})
+        for host in dict.fromkeys(removal.claim.host for removal in done):
+            names = [describe(each.entry) for each in done if each.claim.host == host and not each.is_implied]
+            remover.print_line(f"Pruned on {host}: {join_names(names)}.")

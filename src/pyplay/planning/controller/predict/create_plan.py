@@ -1,0 +1,358 @@
+"""Make a plan by running the playbooks in planning mode.
+
+The ordinary scheduler runs them, so includes, loops and handlers behave as they will in the apply. The workers only
+probe each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger,
+the plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
+
+`describe` turns the finished plan into its document, from which all output is made. `OtherStacks` warns of files that
+another playbook writes too, and `requested_keys` resolves the option `--replace`.
+"""
+
+from __future__ import annotations
+
+import tempfile
+from collections import defaultdict
+from contextlib import closing, nullcontext
+from functools import cache, partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source import inputs
+from pyplay.language.playbook.addresses import SEPARATOR, spellings, stable_address
+from pyplay.ledger.drift import contents_by_stack
+from pyplay.ledger.location import path_in_project
+from pyplay.ledger.locks import busy_warning, running_elsewhere
+from pyplay.ledger.machines import is_other_machine, known_machines
+from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.resources.declarations import own_declarations
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.plan.model.basis import compare_with_ledger
+from pyplay.plan.model.overview import Overview
+from pyplay.plan.model.read_only_tasks import declaration_warnings
+from pyplay.plan.model.reports import key_of
+from pyplay.plan.model.steps import Basis, Plan
+from pyplay.plan.render.document import document_of
+from pyplay.plan.render.host_names import host_groups
+from pyplay.plan.render.secret_diffs import with_secret_diffs_marked
+from pyplay.planning.controller.predict.builder import PlanBuilder
+from pyplay.planning.controller.predict.changed_actions import ChangedActions
+from pyplay.planning.controller.predict.planner import Planner
+from pyplay.planning.controller.predict.unchanged_actions import StandingSteps, without_standing
+from pyplay.planning.worker.predict.forecast_log import ForecastLog
+from pyplay.planning.worker.predict.lookups import planned_in_scheduler
+from pyplay.planning.worker.predict.modes import plan_mode
+from pyplay.recording.controller.applied_actions import AppliedActions
+from pyplay.recording.controller.debts import ended_units, loads_among
+from pyplay.recording.controller.hosts import resolve_intents, review_machines
+from pyplay.recording.controller.ledger_recorder import MachineTracker
+from pyplay.recording.controller.opening import (
+    check_stack,
+    is_new_workspace,
+    open_ledger,
+    project_of,
+    stack_of,
+    uses_ledger,
+)
+from pyplay.recording.controller.pending_handlers import PendingNotifications, all_owed
+from pyplay.recording.controller.rollouts import latest_rollouts
+from pyplay.recording.controller.sources import sources_of
+from pyplay.recording.controller.step_signatures import AppliedSteps
+from pyplay.recording.edit.editing import matches
+from pyplay.recording.git import git_of
+from pyplay.recording.worker.ledger_view import LedgerView
+from pyplay.recording.worker.protection import check_tasks, refuse
+from pyplay.removal.orphans.trace import Trace
+from pyplay.removal.prune_plan import check_options, with_removals
+from pyplay.report.diffs import diff_text
+from pyplay.report.masking import mask_value
+from pyplay.report.shown import one_line
+from pyplay.run.runs import run_playbooks
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.plan.model.steps import Call, Step
+    from pyplay.planning.controller.predict.guards import Guards
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.scheduler.run import LoadedPlaybook
+
+
+def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
+    """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
+    # report errors in users' resource declarations before any host is contacted
+    own_declarations(project.all_directories)
+    check_options(project)
+    request = project.request
+    asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
+    if uses_ledger(project) or asks_for_ledger:
+        return _plan_with_ledger(project, console, playbooks)
+    owed, _ = all_owed(project)  # the handlers that earlier runs have notified, but not run
+    plan = replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
+    return with_secret_diffs_marked(plan, project.secret_files, None)
+
+
+def _run_planning(
+    project: Project,
+    console: Console,
+    playbooks: Sequence[LoadedPlaybook],
+    tracker: MachineTracker | None,
+    owed: Mapping[str, Any],
+    *,
+    trace: Trace | None = None,
+    standing: StandingSteps | None = None,
+) -> Plan:
+    """Run the playbooks in planning mode. `owed` holds the handlers that earlier runs notified but did not run.
+
+    `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
+    """
+    builder = PlanBuilder()
+    planner = Planner(builder, trace, standing)
+    with (
+        tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
+        closing(ForecastLog(file.name)) as journal,
+        planned_in_scheduler(project.environment, journal),
+    ):
+        exit_code = run_playbooks(
+            project,
+            console,
+            playbooks,
+            project.caller.zygote,
+            mode=partial(plan_mode, file.name, tracker and tracker.ledger_view, only_shown=project.request.only_shown),
+            observer=PendingNotifications(planner, owed, warn=console.warn),
+            observing=tracker.observing if tracker else nullcontext,
+        )
+        if exit_code == INTERRUPTED:
+            raise KeyboardInterrupt
+        for warning in declaration_warnings(project.loader.tasks.values(), project.settings):
+            project.warn(warning)
+        if exit_code:  # a failure may have ended the run early
+            builder.set_unreached(planner.unreached_hosts([play for _, plays in playbooks for play in plays]))
+        rollouts = planner.rollouts
+        overview = Overview(
+            plays=tuple(rollouts.plays.values()), restarts=rollouts.restarts, unread_sources=unread_sources(project)
+        )
+        return replace(builder.build(journal.locations()), overview=overview)
+
+
+def unread_sources(project: Project) -> tuple[str, ...]:
+    """Return the inventory sources that could not be read. The default source may be absent."""
+    unread = (source for source, is_read in project.inventory.parsed.items() if not is_read)
+    return tuple(path_in_project(each) for each in unread if project.request.inventory or inputs.exists(each))
+
+
+def _compared_with_last_apply(project: Project, ledger: Ledger, stack: str, plan: Plan, guards: Guards) -> Overview:
+    """Return the overview of `plan`, with the differences from the last apply in rollouts and actions."""
+    previous = {rollout.play: rollout for rollout in latest_rollouts(ledger, stack)}
+    mask = project.secrets.mask
+    plays = tuple(play._replace(previous=previous.get(mask(play.rollout.play))) for play in plan.overview.plays)
+    actions = ChangedActions(project, plan, guards, AppliedActions(ledger, stack, mask))
+    moved = actions.moved()
+    return replace(
+        plan.overview, plays=plays, moved_actions=tuple(moved), dropped_actions=tuple(actions.dropped(moved))
+    )
+
+
+def describe(project: Project, plan: Plan, *, shows_private: bool, brief: bool = False) -> dict[str, Any]:
+    """Return the document of `plan`, with the project's secrets masked. `brief` omits what only JSON and -v show."""
+    diffs = partial(diff_text, safe=str, context=max(0, project.settings.diff_context))
+    hide = partial(mask_value, mask=project.secrets.mask)
+    document = document_of(plan, hide, diffs, project.secret_files, shows_private=shows_private, brief=brief)
+    return document | host_groups(plan.hosts, project.inventory, hide)
+
+
+def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
+    """Make a plan, and complete it from the ledger. No lock is taken.
+
+    The ledger adds:
+
+    - the cause of each change, and how the rollouts and actions differ from the last apply;
+    - the replacements and the orphans;
+    - the versions of the ledger's entries, which the apply checks to detect a stale plan.
+    """
+    request = project.request
+    with closing(open_ledger(project)) as ledger:
+        stack = stack_of(project)
+        owner = project_of(project)
+        check_stack(project, ledger, stack, owner)
+        resolve_intents(project, ledger)  # find out what interrupted runs have left behind
+        # Read before the hosts are probed, so that a run which begins meanwhile counts as newer than this plan.
+        serial = ledger.serial()
+        checkout = git_of(project).checkout()
+        tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
+        requested = requested_keys(ledger, stack, request.replace) if request.replace else {}
+        tracker.ledger_view.to_replace.update(*requested.values())
+        if is_new_workspace(ledger):
+            note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
+            console.write_note(one_line(note) + "\n")
+
+        owed, debts = all_owed(project, ledger, stack)
+        tracker.ledger_view.loads = loads_among(debts)
+        trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
+        has_entries = bool(ledger.scopes(stack))
+        applied = AppliedSteps(ledger, stack)
+        # Signatures tell which steps are standing. They are of no use if there is no earlier apply to compare with, and
+        # the plan is `only_shown`, that is, neither saved nor applied.
+        tracker.ledger_view.signs_steps = not (request.only_shown and applied.is_empty)
+        owing = {host for host in owed if owed[host]} | {host for host in debts if debts[host]}
+        standing = StandingSteps(applied, owing)
+        plan = _run_planning(
+            project, console, playbooks, tracker, owed, trace=trace if has_entries else None, standing=standing
+        )
+        if holders := running_elsewhere(ledger, plan.hosts):
+            project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
+        debts = {host: debts[host] for host in plan.hosts if host in debts}
+        ended = ended_units(project, ledger, debts)
+        plan = replace(plan, debts={host: tuple(each for each in debts[host] if each not in ended) for host in debts})
+
+        # A host name may lead to another machine than it did when its entries were recorded.
+        contacted = tracker.machines
+        recorded = known_machines(ledger)
+        replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
+        # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
+        void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
+        plan = without_standing(plan, applied.rebuilt_hosts(contacted).union(void))
+        plan = replace(plan, overview=_compared_with_last_apply(project, ledger, stack, plan, standing.guards))
+        plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
+        OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
+        plan = with_secret_diffs_marked(plan, project.secret_files, ledger)
+
+        # What the plan rests on. The apply compares it with what it finds.
+        basis = Basis(
+            lineage=ledger.lineage(),
+            workspace=ledger.workspace,
+            stack=stack,
+            project=owner,
+            versions=versions,
+            machines=contacted,
+            void=void,
+            sources=sources_of(project),
+            serial=serial,
+            checkout=checkout,
+        )
+        # Stop if a task would remove a resource that `prevent_destroy` protects.
+        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
+        plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis, trace=trace)
+    if requested:
+        for warning in unmet_requests(plan, requested):
+            project.warn(warning)
+    return plan
+
+
+def _overwrites(call: Call, resource: Resource) -> bool:
+    """Whether `call` changes a line or block, or copies other content over an existing file."""
+    if kind_of(resource.id.kind).is_part:
+        return resource.changes
+    before = resource.before
+    after = resource.after
+    sends_content = "checksum" in call.args  # as `copy` and `template` do
+    return bool(sends_content and before and after and before.get("content") != after.get("content"))
+
+
+class OtherStacks:
+    """Compares `plan`, which is that of `stack`, with the claims of other tasks. It reports through `warn`.
+
+    If another playbook writes other content to a file, the two would undo each other in every run, so the plan warns.
+    """
+
+    def __init__(self, plan: Plan, ledger: Ledger, stack: str, warn: Callable[[Diagnostic], None]) -> None:
+        self._plan = plan
+        self._ledger = ledger
+        self._stack = stack
+        self._report = warn
+        self._warn = cache(self._warning)  # once for all hosts
+
+    def _warning(self, code: str, message: str, hint: str) -> None:
+        self._report(Diagnostic(code, message, help=hint, severity=Severity.WARNING))
+
+    def warn_of_conflicts(self) -> None:
+        """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""
+        for step, entry in self._overwritten():
+            contents = contents_by_stack(entry, self._ledger.arguments)
+            # If both wrote the same content last time, they probably share a role that has changed since.
+            our_content = contents.pop(self._stack, None)
+            for stack, content in contents.items():
+                if content == our_content:
+                    continue
+                what = "a file" if entry.key.kind == "path" else "a part of a file"
+                message = f"'{step.name}' overwrites {what} that {stack} writes with different content"
+                hint = "the playbooks overwrite each other's changes; manage the file in only one of them"
+                self._warn("file-of-two-stacks", message, hint)
+
+    def _overwritten(self) -> Iterator[tuple[Step, LedgerEntry]]:
+        """Yield the steps that overwrite a resource which another stack claims, each with its entry."""
+        steps = self._overwriting_steps()
+        entries = self._ledger.find(list(steps)) if steps else {}
+        # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
+        unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
+        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}):
+            entries |= {key: entry for key, entry in view.entries(scope).items() if key in steps}
+        for key, entry in entries.items():
+            if any(claim.stack != self._stack for claim in entry.claims):
+                yield from ((step, entry) for step in steps[key].values())
+
+    def _overwriting_steps(self) -> Mapping[Key, dict[int, Step]]:
+        """Return the steps that overwrite each resource. Hosts share equal steps, so `id()` keeps each only once."""
+        steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
+        for name, host in self._plan.hosts.items():
+            for step in host.steps:
+                for call in step.calls:
+                    for resource in call.resources:
+                        if _overwrites(call, resource):
+                            steps[key_of(name, step, resource)][id(step)] = step
+        return steps
+
+
+def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict[str, set[Key]]:
+    """Return the existing resources of `stack` that each address names. Raises OptionsError if one names none.
+
+    `--replace` takes a ledger key, like `web1:path:/etc/motd`, or a task's name, id or address. It is resolved before
+    planning, so that a typo is an error at once. After planning, a request that no step has met gets a warning.
+    """
+    keys = {address: set["Key"]() for address in addresses}
+    forms = {address: spellings(address, ledger.codec.item_digest) for address in addresses}
+    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
+    for entry in entries:
+        # The claims of this playbook's tasks that name the resource, and want it to exist.
+        claims = [claim for claim in entry.claims if claim.stack == stack and claim.present and not claim.implied]
+        if not claims:
+            continue
+        for address in addresses:
+            names_claim = any(_names_claim(form, claim) for form in forms[address] for claim in claims)
+            if names_claim or matches(entry, forms[address]):
+                keys[address].add(entry.key)
+    for address in addresses:
+        if not keys[address]:
+            message = f"--replace '{address}' matches no resource managed by {stack}"
+            hint = "specify a task's name or address, or a key from `pyplay ledger list`, such as web1:path:/etc/motd"
+            raise OptionsError.of("no-entry", message, help=hint)
+    return keys
+
+
+def _names_claim(address: str, claim: Claim) -> bool:
+    """Whether `address` is the name, id or address of the claim's task or loop item, or some of its segments."""
+    if address == claim.name:
+        return True
+    stable = stable_address(claim.address)  # without the loop items of includes
+    wholes = (claim.address, claim.address + claim.item, stable, stable + claim.item)
+    return any(_is_segment_of(address, whole) or _is_segment_of(f"id:{address}", whole) for whole in wholes)
+
+
+def _is_segment_of(text: str, address: str) -> bool:
+    """Whether `text` is one or more whole segments of `address`, as `Web > Copy` is of `site.yml > Web > Copy`."""
+    return f"{SEPARATOR}{text}{SEPARATOR}" in f"{SEPARATOR}{address}{SEPARATOR}"
+
+
+def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnostic]:
+    """Yield a warning for each address of which `plan` replaces nothing."""
+    replaced = {key_of(host, step, resource) for host, step, _ in plan.replacements for resource in step.managed}
+    unmet = [address for address in keys if keys[address].isdisjoint(replaced)]
+    for address in unmet:
+        hint = "the resource no longer exists, or its task is skipped, undecided or not selected"
+        yield Diagnostic("not-replaced", f"--replace '{address}' has no effect", help=hint, severity=Severity.WARNING)

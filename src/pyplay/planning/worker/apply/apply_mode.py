@@ -1,0 +1,161 @@
+"""The mode in which workers apply a plan: for each task that a worker is sent, it chooses how the task is checked.
+
+- An ordinary task runs as an `AppliedTask`, which stops the host if it would not do what the plan showed.
+- A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw (`comparing`).
+- An `UncheckedRound` says that the host has tasks which the plan could not predict. If this task is one of them, or
+  reads their variables, it runs without the checks (`unplanned`). It also says which variables the stopped hosts lack
+  (`stopped_hosts`).
+
+`begin` gets each round first, and keeps those two kinds for `task_run`.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.plan.model.approvals import Approvals
+from pyplay.plan.snapshot.assumed_sources import is_record_outdated
+from pyplay.planning.worker.apply.applied_task import AppliedTask
+from pyplay.planning.worker.apply.comparing import ComparisonRun, ComparisonTerms
+from pyplay.planning.worker.apply.stopped_hosts import LostReads
+from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
+from pyplay.planning.worker.apply.unplanned import PlanExemption, note_result
+from pyplay.planning.worker.observe.overlaps import Overlaps
+from pyplay.planning.worker.observe.task_watch import TaskWatch
+from pyplay.tasks.contract.comparison import ComparisonRound
+from pyplay.tasks.contract.uncertainty import UncheckedRound
+from pyplay.tasks.run_mode import RunMode, RunnableTask
+from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.read_hook import Call
+    from pyplay.plan.model.steps import Plan
+    from pyplay.planning.worker.apply.task_checks import ApplyOptions
+    from pyplay.recording.worker.ledger_view import LedgerView
+    from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.contract.messages import Round
+
+
+class ApplyMode(RunMode):
+    """Applies `plan`. `tasks` are the tasks that are known before the run."""
+
+    def __init__(
+        self, plan: Plan, options: ApplyOptions, tasks: Iterable[Task] = (), ledger_view: LedgerView | None = None
+    ) -> None:
+        self._plan = plan
+        self._options = options
+        self._tasks = list(tasks)
+        self.ledger_view = ledger_view
+        # The rounds that `begin` keeps for `task_run`, by host and task id.
+        self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
+        self._open_ended_rounds: dict[tuple[str, int], UncheckedRound] = {}
+
+    @cached_property
+    def _approvals(self) -> Approvals:
+        return Approvals(self._plan)
+
+    @cached_property
+    def _removals(self) -> RemovalCheck | None:
+        return RemovalCheck(self._approvals) if self._options.strict else None
+
+    @cached_property
+    def _overlaps(self) -> Overlaps:
+        return Overlaps()
+
+    def read(self, call: Call, compute: Callable[[], Any]) -> Any:
+        """Return the plan's result of `call`, which is a lookup, filter or test.
+
+        If the plan has none that holds, compute it. The task then runs unchecked if the plan has assumed another.
+        """
+        fresh: list[Any] = []  # holds the result if it was computed now
+
+        def compute_fresh() -> Any:
+            fresh.append(compute())
+            return fresh[0]
+
+        if call.effects.is_direct and is_record_outdated(call.question):
+            result = compute_fresh()
+        else:
+            result = super().read(call, compute_fresh)
+        if fresh and call.effects.is_direct:
+            note_result(call.question, result)
+        return result
+
+    def begin(self, work: Round) -> None:
+        """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""
+        if self.ledger_view is not None:
+            self.ledger_view.reads.begin(work.hosts)
+        if isinstance(work, ComparisonRound):
+            self._comparisons[work.hosts[0], work.task_id] = work
+        elif isinstance(work, UncheckedRound):
+            self._open_ended_rounds.update({(host, work.task_id): work for host in work.hosts})
+
+    @cached_property
+    def _comparison_terms(self) -> ComparisonTerms:
+        options = self._options
+        return ComparisonTerms(
+            plan=self._plan,
+            approvals=self._approvals,
+            tasks={task.address: task for task in self._tasks},
+            planned_at=options.planned_at,
+            strict=options.strict,
+            no_refresh=options.no_refresh,
+            is_saved=options.is_saved,
+        )
+
+    @cached_property
+    def _lifecycle_addresses(self) -> set[str]:
+        steps = (step for host in self._plan.hosts.values() for step in host.steps)
+        return {stable_address(step.address) for step in steps if step.replacement or step.lifecycle}
+
+    def _replaces(self, task: Task) -> bool:
+        """Whether the plan has a replacement or lifecycle rules for `task`, on any host."""
+        return bool(self._lifecycle_addresses) and stable_address(task.address) in self._lifecycle_addresses
+
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
+        """Return a run of `task` on `host` that is checked against the plan."""
+        if (comparison := self._comparisons.pop((host, task.id), None)) is not None:
+            return ComparisonRun(TaskRun(context, task, host), comparison, self._comparison_terms)
+        exemption = self._exemption_of(task, host)
+        if task.attempt is not None and not exemption.granted:  # no earlier attempt has come as far as this task
+            task = replace(task, attempt=replace(task.attempt, is_repeated=False))
+        return self._checked(TaskRun(context, task, host, gate), exemption)
+
+    def _lost_reads_of(self, run: TaskRun) -> LostReads:
+        work = self._open_ended_rounds.get((run.host, run.task.id))
+        return LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ())
+
+    def _exemption_of(self, task: Task, host: str) -> PlanExemption:
+        """Return what may exempt `task` from the plan. Under `strict`, reading a variable does not."""
+        if (work := self._open_ended_rounds.get((host, task.id))) is None:
+            return PlanExemption()
+        return PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
+
+    def _checked(self, run: TaskRun, exemption: PlanExemption, *, is_trigger: bool = False) -> AppliedTask:
+        """Return `run` with the plan's checks around it. A trigger's action has no records or result of its own."""
+        has_lifecycle = run.task.lifecycle or self._replaces(run.task)
+        action_run = partial(self._action_run, exemption) if has_lifecycle else None
+        return AppliedTask(
+            run,
+            None if is_trigger else self.ledger_view,
+            self._approvals,
+            self._options,
+            exemption=exemption,
+            action_run=action_run,
+            removals=self._removals,
+            lost_reads=self._lost_reads_of(run),
+            watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
+        )
+
+    def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:
+        """Return the run of a task's `action_trigger`. It runs unchecked if the task does."""
+        return self._checked(
+            TaskRun(context, action, host), PlanExemption(unplanned=exemption.granted), is_trigger=True
+        )

@@ -1,0 +1,1 @@
+"""Write what workers report to the ledger, and keep the records of whole runs and hosts."""

@@ -1,0 +1,152 @@
+"""Record which actions an apply ran and where, so that a plan can name those that are dropped or move to another host.
+
+`step_signatures` has only digests, which cannot name a task that is gone. So there are two more kinds of document:
+
+- For each host, the `Action`s of its last successful apply.
+- For the stack, the host of each action that has always run on a single one, such as a cluster's bootstrap. That is
+  kept while later applies skip the action.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.documents import ACTION_HOSTS, ACTIONS, update
+from pyplay.ledger.model import Transaction
+from pyplay.plan.model.basis import planned_hosts
+from pyplay.plan.model.steps import Verdict
+from pyplay.plan.model.traits import restarts
+from pyplay.recording.controller.host_documents import HostDocuments
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Mapping
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.plan.model.steps import Plan, Step
+
+_MAX_SINGLE_HOST_ACTIONS = 2000  # the oldest are dropped, since the ledger cannot tell which tasks were deleted
+
+
+class Action(NamedTuple):
+    """One task of a host, with all the loop items that have the same delegate.
+
+    Attributes:
+        address: The task's stable address, with secrets masked.
+        name: The task's name as written, with secrets masked.
+        delegate: The host to which it is delegated, or "".
+        digest: A keyed digest of the module and arguments of its first item.
+        is_one_time: Whether it is a command with `creates` or `removes`.
+    """
+
+    address: str
+    name: str
+    delegate: str
+    digest: str
+    is_one_time: bool
+
+
+def is_action(step: Step) -> bool:
+    """Whether `step` runs something other than a handler that manages no resource, such as a command or a wait."""
+    traits = traits_of(step.action)
+    if step.handler or traits.name == "tempfile":
+        return False
+    if step.verdict not in (Verdict.UNDECIDED, Verdict.NONE) or step.settled:
+        return step.verdict is Verdict.ACTION
+    is_undescribed = traits.is_third_party and not (step.managed or step.preview)
+    return traits.runs_command or traits.waits or is_undescribed or restarts(step.arguments or {})
+
+
+class AppliedActions:
+    """The actions that `ledger` has for `stack`. `mask` hides the secrets in a text. The methods raise LedgerError."""
+
+    def __init__(self, ledger: Ledger, stack: str, mask: Callable[[str], str]) -> None:
+        self._ledger = ledger
+        self._stack = stack
+        self._mask = mask
+        self._documents = HostDocuments(ledger, ACTIONS, stack)
+        self._by_step: dict[int, Action] = {}  # by the id of the step; hosts share most of them
+
+    def by_host(self) -> dict[str, list[Action]]:
+        """Return the actions of each host's last successful apply."""
+        return {host: _decoded(body) for host, body in self._documents.read().items()}
+
+    def single_hosts(self) -> Mapping[str, str]:
+        """Return, by address, where each action last ran. It is "" for one that an apply has run on several hosts."""
+        return dict(self._ledger.document(ACTION_HOSTS, self._stack).body or ())
+
+    def address_of(self, address: str) -> str:
+        """Return a task's `address` in the form that the ledger has."""
+        return self._mask(stable_address(address))
+
+    def actions_of(self, steps: Iterable[Step]) -> list[Action]:
+        """Return one `Action` for each task and delegate among `steps`."""
+        actions: dict[tuple[str, str], Action] = {}
+        for step in steps:
+            action = self._by_step.get(id(step)) or self._by_step.setdefault(id(step), self._action_of(step))
+            actions.setdefault((action.address, action.delegate), action)
+        return list(actions.values())
+
+    def _action_of(self, step: Step) -> Action:
+        arguments = step.arguments or step.shown_arguments or {}
+        return Action(
+            address=self.address_of(step.address),
+            name=self._mask(step.name),
+            delegate=self._mask(step.delegate),
+            digest=self._ledger.codec.digest(ascii([step.action, arguments]), secret=True)[:20],
+            is_one_time="creates" in arguments or "removes" in arguments,
+        )
+
+    def record(
+        self,
+        plan: Plan,
+        succeeded: Collection[str],
+        has_run: Callable[[str, Step], bool],
+        *,
+        has_all_tasks: bool,
+        has_all_hosts: bool,
+    ) -> None:
+        """Record the actions that the apply of `plan` ran.
+
+        `has_all_tasks` is false under an option such as `--tags`, and `has_all_hosts` under `--limit`. What such an
+        apply has omitted stays as it is recorded.
+        """
+        ran = {
+            name: self.actions_of(step for step in host.steps if is_action(step) and has_run(name, step))
+            for name, host in planned_hosts(plan)
+        }
+
+        def latest(host: str, recorded: Any) -> list[list[Any]]:
+            addresses = {action.address for action in ran[host]}
+            omitted = [] if has_all_tasks else [each for each in _decoded(recorded) if each.address not in addresses]
+            return [list(action) for action in (*omitted, *ran[host])]
+
+        self._documents.write(succeeded, latest)
+        self._record_single_hosts(ran, may_move=has_all_hosts)
+
+    def _record_single_hosts(self, ran: Mapping[str, list[Action]], *, may_move: bool) -> None:
+        locations = defaultdict[str, set[str]](set)
+        for host, actions in ran.items():
+            for action in actions:
+                locations[action.address].add(action.delegate or host)
+
+        def transaction() -> Transaction:
+            document = self._ledger.document(ACTION_HOSTS, self._stack)
+            recorded: dict[str, str] = dict(document.body or ())
+            for address, hosts in locations.items():
+                if len(hosts) > 1:
+                    recorded[address] = ""
+                elif address not in recorded or (recorded[address] and may_move):
+                    recorded[address] = min(hosts)
+            body = [list(pair) for pair in recorded.items()][-_MAX_SINGLE_HOST_ACTIONS:]
+            return Transaction(put=[] if body == document.body else [replace(document, body=body)])
+
+        if locations:
+            update(self._ledger, transaction)
+
+
+def _decoded(body: Any) -> list[Action]:
+    return [Action(*fields) for fields in body or ()]

@@ -1,0 +1,102 @@
+"""Before an apply, read the resources that its tasks will not check, such as the files of a skipped task.
+
+Say that a task writes `app.conf` only on the first install, and a command edits that file in every apply. The command's
+edit is the apply's own change, and no drift. An edit by hand before the apply must stay drift. Only a reading from
+before the apply tells the two apart.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.calls.direct_calls import call_hosts
+from pyplay.inspection.machine_state import MachineState
+from pyplay.inspection.reader_views import views_for
+from pyplay.inspection.state_reader import Request, StateReader
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.drift import EXISTS, changed_since_apply
+from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.readings import Reading, changed_files, manifest_of, unread_paths
+from pyplay.ledger.selection import Entries
+from pyplay.plan.model.reports import claimant_of, key_of
+from pyplay.plan.model.steps import Verdict
+from pyplay.recording.controller.new_readings import Intact
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.plan.model.steps import Plan, Step
+    from pyplay.run.project import Project
+
+
+def read_unchecked(project: Project, ledger: Ledger, stack: str, plan: Plan) -> dict[Key, Intact]:
+    """Return what has not drifted of each resource that `plan` may change without checking it.
+
+    A resource that cannot be read is left out, so that any change of it counts as drift.
+    """
+    requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
+    for entry, claim in _unchecked_claims(ledger, stack, plan):
+        requests[claim.machine][entry.key] = Request(entry, claim)
+    views = views_for(ledger, requests, probes=False)
+    readers = {name: StateReader(views[name], name, (), requests=own, probes=False) for name, own in requests.items()}
+    intact: dict[Key, Intact] = {}
+    with suppress(AuthorError):  # the apply itself reports what is wrong
+        for machine, answer in (call_hosts(project, ledger, readers) if readers else {}).items():
+            if isinstance(answer, MachineState) and not answer.is_replaced:
+                read_keys = answer.observed.keys() & requests[machine].keys()
+                intact |= {key: _intact_part(ledger, requests[machine][key].entry, answer) for key in read_keys}
+    return intact
+
+
+def _unchecked_claims(ledger: Ledger, stack: str, plan: Plan) -> Iterator[tuple[LedgerEntry, Claim]]:
+    """Yield the claims of `stack` that no step checks for certain, on the machines that a step may change."""
+    steps = [(host, step) for host, host_plan in plan.hosts.items() for step in host_plan.steps]
+    # By machine: the hosts and their login users. The login of any other user may no longer work.
+    logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
+    for host, step in steps:
+        if _may_change_files(step):
+            logins[step.scope or host].add((host, step.route.get("ansible_user")))
+    if not logins:
+        return
+    listings = {
+        (key_of(host, step, resource), claimant_of(stack, host, step)): resource.listing
+        for host, step in steps
+        if step.verdict in (Verdict.NONE, Verdict.CHANGE)
+        for resource in step.managed
+    }
+    for machine, view in each_scope(ledger, logins, Entries.NAMED):
+        own_logins = logins[machine]
+        for entry in view.named_entries(machine).values():
+            for claim in entry.claims if entry.reading and entry.is_readable else ():
+                is_task = not (claim.implied or claim.handler)
+                is_reachable = claim.machine == machine and (claim.host, claim.route.get("ansible_user")) in own_logins
+                listing = listings.get((entry.key, claim.claimant))
+                # An `unarchive` whose `creates` exists has a step, but lists no files.
+                is_unchecked = listing is None or (not listing and Reading.of(entry).manifest)
+                if claim.stack == stack and is_task and is_reachable and is_unchecked:
+                    yield entry, claim
+
+
+def _may_change_files(step: Step) -> bool:
+    """Whether `step` may change something. A command may, whatever its `changed_when` says."""
+    if step.verdict is Verdict.READ:
+        return traits_of(step.action).runs_command
+    return step.verdict is not Verdict.NONE and traits_of(step.action).contacts_host
+
+
+def _intact_part(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Intact:
+    drifted = changed_since_apply(entry, own_attributes(answer.observed[entry.key]))
+    if EXISTS in drifted:
+        return Intact()
+    attributes = {name for claim in entry.claims for name in claim.watched}.difference(drifted)
+    files = set[str]()
+    if tree := answer.trees.get(entry.key):
+        manifest = manifest_of(entry, ledger.content) or {}
+        files = set(manifest).difference(changed_files(manifest, tree.states), unread_paths(manifest, tree.states))
+    return Intact(frozenset(attributes), frozenset(files), is_whole=not drifted)

@@ -1,0 +1,171 @@
+"""Make an entry's new reading from its old one and from what its host has answered. Nothing here reads or writes.
+
+Only a task that has run has made sure of its resource. So a reading takes from the host what those tasks manage, and
+what the run has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
+It also takes what `first_reading` has found intact, because any difference in that has arisen during the apply.
+
+Say that one task manages the content of `app.conf`, and another its mode. If only the first has run, the new reading
+has the content that was found, and the old mode. A `chmod` by hand then still shows as drift.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.drift import groups_of, watched_groups
+from pyplay.ledger.readings import FILE_ATTRIBUTES, Reading, changed_files, expected_state
+from pyplay.ledger.resources.kinds import kind_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from pyplay.inspection.trees import TreeState
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.readings import FileState, Manifest
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.recording.controller.reported_changes import OwnChanges
+
+
+class TreeTasks(NamedTuple):
+    """What the tasks of an entry that have run manage below its directory.
+
+    Attributes:
+        listings: The `Resource.listing` of each task that has one.
+        listed: The attributes that they manage of the files in those listings.
+        below: The attributes that they set on all that is below the directory, as with `recurse`.
+        are_all: Whether all tasks of the entry have run.
+    """
+
+    listings: tuple[str, ...] = ()
+    listed: frozenset[str] = frozenset()
+    below: frozenset[str] = frozenset()
+    are_all: bool = False
+
+
+class Intact(NamedTuple):
+    """The `attributes` of a resource, and the `files` of its manifest, that had not drifted when the apply began.
+
+    `is_whole` says that no attribute had.
+    """
+
+    attributes: frozenset[str] = frozenset()
+    files: frozenset[str] = frozenset()
+    is_whole: bool = False
+
+
+def managed_in_tree(claim: Claim) -> frozenset[str]:
+    """Return the attributes that `claim` manages of the files that its task writes into a tree."""
+    ignored = claim.lifecycle.get("ignore_changes")
+    if not claim.watched:
+        return frozenset()
+    return frozenset(FILE_ATTRIBUTES).difference(ignored if is_list(ignored) else ())
+
+
+def new_state(
+    entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim], own: OwnChanges, intact: Intact
+) -> Attributes | None:
+    """Return the state to expect of `entry` from now on. `ran` has the claims whose tasks have run."""
+    expected = expected_state(entry)
+    file = entry.key.id.file
+    # The attributes to take from the host.
+    names = {name for claim in ran for name in claim.watched} | intact.attributes
+    is_checked = (
+        bool(ran) or intact.is_whole
+    )  # whether to take from the host, too, that the resource exists or does not
+    if entry.key.kind == "path":
+        names |= own.changed_attributes(file, (expected or {}).get("content"))
+        if file in own.removed:  # a removal updates the entry's attributes, but not its old reading
+            names.update(Reading.of(entry).found or ())
+        is_checked |= "type" in names
+    elif kind_of(entry.key.kind).is_part and "content" in own.changed_attributes(file, None):  # the whole file is new
+        names.update(found or ())
+        is_checked = True
+    if expected is None or found is None or entry.attributes is None:
+        return found if is_checked else expected
+    if "type" in names and found.get("type") != expected.get("type"):
+        return found
+    state = {**expected, **{name: found[name] for name in names & found.keys()}}
+    if ran and entry.key.kind == "user" and "groups" in found and "groups" not in names:
+        state["groups"] = _groups(entry, expected, found, names)
+    if "content" in names and found.get("type") == "file" and "content" not in found:
+        state["content"] = None  # its user may not read it
+    return state
+
+
+def state_after_failure(entry: LedgerEntry, state: Attributes | None, lost: Attributes) -> Attributes | None:
+    """Return `state` without what a failed run has left behind, which no task and no earlier apply has vouched for.
+
+    `lost` has the former values of the attributes that a failed call has changed. The entry has their new values.
+    """
+    recorded, expected = entry.attributes, expected_state(entry)
+    if state is None or recorded is None:
+        is_vouched_for = state in (recorded, expected)
+        return state if is_vouched_for else recorded
+    vouched = {name: value for name, value in state.items() if value == (expected or {}).get(name)}
+    return {**recorded, **vouched, **lost}
+
+
+def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked: Collection[str]) -> list[str]:
+    """Return the groups of a user as they were `found`, apart from those that a task manages which has not run."""
+    watched = {name for claim in entry.claims for name in claim.watched}
+    if "groups" in watched:
+        return sorted(groups_of(expected) | (watched_groups(checked) & groups_of(found)))
+    unchecked = watched_groups(watched.difference(checked))
+    return sorted(groups_of(found) | (groups_of(expected) & unchecked))
+
+
+def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact) -> Manifest:
+    """Return the manifest that follows `old`, now that the host has reported `tree`."""
+    listed = {path for paths in tree.listed for path in paths}
+    below = set(tree.below)
+    # If all tasks have run and have listed their files, or manage none, nothing of the old manifest is needed.
+    if tasks.are_all and (tasks.listings or not tasks.listed):
+        old = {}
+    manifest: Manifest = {}
+    for path in listed.union(below, old):
+        earlier = old.get(path)
+        names: set[str] = set()  # the attributes to take from the host
+        if earlier is not None:
+            names = {name for name, value in zip(FILE_ATTRIBUTES, earlier, strict=True) if value is not None}
+            is_checked = path in intact.files or path in own.removed
+            if not is_checked:
+                names &= own.changed_attributes(path, earlier[FILE_ATTRIBUTES.index("content")])
+        if path in listed:
+            names |= tasks.listed
+        if path in below:
+            names |= tasks.below
+        if state := _file_state(earlier, tree, path, names):
+            manifest[path] = state
+    return manifest
+
+
+def _file_state(earlier: FileState | None, tree: TreeState, path: str, names: Collection[str]) -> FileState | None:
+    """Return the state of a file: the attributes `names` as the host has them, and the others as they were."""
+    if not names or path not in tree.states:
+        return earlier
+    state = tree.states[path]
+    if state is None:  # the file is gone
+        return None
+    kept = earlier or [None] * len(FILE_ATTRIBUTES)
+    return [new if name in names else old for name, old, new in zip(FILE_ATTRIBUTES, kept, state, strict=True)]
+
+
+def altered_files(
+    old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact
+) -> tuple[bool, list[str]]:
+    """Return whether files of a tree have changed after their task, and those that no earlier apply has shown."""
+    if not tasks.listings:
+        changed = [path for path in changed_files(old or {}, tree.states) if path in intact.files]
+        return bool(changed), changed
+    listed = [path for paths in tree.listed for path in paths]
+    missing = [path for path in listed if path in tree.states and tree.states[path] is None]
+    # `tree.later` has the files that have changed since their task listed them, each with the changed attribute.
+    is_altered = bool(missing or tree.later)
+    # A task that sets the owner of a whole tree has shown that in the plan. Its thousands of files would hide an edit.
+    later = [path for path, name in tree.later.items() if name == "content" or not own.may_concern(path)]
+    if old is None:
+        return is_altered, [*later, *missing]
+    since_last_apply = set(changed_files(old, tree.states))
+    later = [path for path in later if path in since_last_apply or path not in old]
+    return is_altered, [*later, *since_last_apply.intersection(missing)]

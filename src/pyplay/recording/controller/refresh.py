@@ -1,0 +1,448 @@
+"""Read an apply's resources once more at its end, and record how it leaves them (see `ledger.readings`).
+
+Say that a task writes `app.conf`, and a later `shell` task appends a line. If the ledger knew only what the task wrote,
+every drift check would list that line. So the file is read again, and its state at the end is what counts as normal.
+
+Nothing tells the work of that task from somebody's edit at the same time. So the apply lists whatever differs from a
+task's own result, once. From then on it is no drift.
+
+What a failed run leaves behind, such as a dead service, does not count as normal.
+
+`LastReading` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then asks
+the hosts. `record` writes the new readings, which `new_readings` works out.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from functools import partial
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.calls.direct_mode import ANSWER, DirectMode, on_open_machines
+from pyplay.inspection.differences import Override
+from pyplay.inspection.machine_state import MachineState
+from pyplay.inspection.reader_views import digests_of_directories, views_for
+from pyplay.inspection.state_reader import Request, StateReader, deciding_claim
+from pyplay.inspection.trees import recursive_aspects
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.documents import SECRET_RUNS, update
+from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
+from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
+from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.selection import Entries, Selection
+from pyplay.recording.controller.done_commands import command_paths_of, record_command_paths
+from pyplay.recording.controller.new_readings import (
+    Intact,
+    TreeTasks,
+    altered_files,
+    managed_in_tree,
+    new_manifest,
+    new_state,
+    state_after_failure,
+)
+from pyplay.recording.controller.reported_changes import OwnChanges
+from pyplay.recording.controller.secret_writes import SecretWrites
+from pyplay.recording.worker.attachments import notes_of, steps_of
+from pyplay.report.shown import join_names, one_line
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+
+    from pyplay.calls.login_guard import LoginGuard
+    from pyplay.calls.worker_session import LastingRun
+    from pyplay.inspection.command_paths import CommandPath
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.readings import Manifest
+    from pyplay.ledger.resources.model import Attributes, Resource
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.plan.model.removals import Removal
+    from pyplay.run.project import Project
+    from pyplay.tasks.contract.messages import TaskResult
+
+_MAX_NAMES = 20
+_NO_DRIFT = "these resources changed after their tasks ran; a change during the run does not count as drift"
+
+
+class _Contact(NamedTuple):
+    """A task of `host` has connected to a machine under the name `target`. The same connection can read it."""
+
+    host: str
+    target: str
+    task_id: int
+
+
+class LastReading:
+    """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
+
+    `refreshes` is false under `--no-refresh`. The apply has then not looked at what it calls unchanged.
+    `intact` is the result of `first_reading`.
+    """
+
+    def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
+        self._project = project
+        self._ledger = ledger
+        self._stack = stack
+        self._refreshes = refreshes
+        self.intact: Mapping[Key, Intact] = {}
+
+        # Filled by `add`, while the tasks run.
+        # By resource and `Claim.claimant`: the tasks that have made it right or found it so, each with the
+        # `Resource.listing` that it has reported.
+        self._ran: defaultdict[Key, dict[tuple[str, ...], str]] = defaultdict(dict)
+        self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
+        # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
+        self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
+        self._lost: dict[Key, Attributes] = {}  # the former values of what a failed call has changed
+        self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)  # by machine
+        self._written_trees: set[Key] = set()  # the archives and checkouts whose files this run has written
+        self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
+        self._busy: set[str] = set()  # the machines on which a task may still be running
+        self._has_acted = False  # whether the run may have changed anything at all
+        self._secrets = SecretWrites(project, ledger, stack)
+
+        # Filled while the machines are read.
+        self._chosen_contacts: dict[str, _Contact] = {}  # by machine: the one through which it is read
+        self._tasks: dict[Key, TreeTasks] = {}  # for each directory, what its tasks manage in it
+        self._answers: dict[str, object] = {}  # by machine: its `MachineState`, or a failure
+
+        # Filled by `record`.
+        self._succeeded: Collection[str] = ()  # the hosts that have come through all their tasks
+        self._altered: dict[str, list[str]] = {}  # by machine: the names of what has changed after its task
+
+    # -- what the run has done -----------------------------------------------------------------------------------
+
+    def add(self, result: TaskResult) -> None:
+        """Note what a task has done on one host."""
+        self._has_acted |= result.changed
+        self._secrets.add(result)
+        if result.in_doubt:
+            self._busy.update((result.host, result.delegate or result.host))
+        contact = _Contact(result.host, result.delegate or result.host, result.task_id)
+        for step in steps_of(result):
+            if traits_of(step.action).runs_command:
+                self._contacts[step.scope or result.host, result.host] = contact
+                self._has_acted |= bool(self.intact)  # even if the task has `changed_when: false`
+            for command_path in command_paths_of(self._stack, result.host, step, self._project.secrets):
+                self._command_paths[command_path.machine].append(command_path)
+        if (notes := notes_of(result)) is None:
+            return
+        if self._refreshes:
+            for key, claimant in notes.confirmed:
+                self._ran[key].setdefault(claimant, "")
+                self._contacts[key.scope, result.host] = contact
+        for report in notes.reports:
+            self._contacts[report.key.scope, result.host] = contact
+            self._add_report(report)
+            if report.resource.changes and report.resource.before:
+                self._lost[report.key] = _former_values(report.resource) if result.failed and report.tainted else {}
+
+    def _add_report(self, report: Report) -> None:
+        key = report.key
+        resource = report.resource
+        self._has_acted |= resource.changes or key.kind == ACTION
+        if key.kind == ACTION:
+            if not traits_of(report.claim.module).runs_command:
+                self._unreported[key.scope].add(_task_of(report.claim))
+            return
+        if not (self._refreshes or resource.changes):
+            return
+        if not resource.endpoint:
+            self._own[key.scope].add(report)
+        if not report.claim.implied:
+            self._ran[key][report.claim.claimant] = resource.listing
+        if resource.listing and resource.changes:
+            self._written_trees.add(key)
+
+    # -- reading -------------------------------------------------------------------------------------------------
+
+    def read_in(self, run: LastingRun, may_read: Callable[[str], bool]) -> None:
+        """Read the machines through the workers of `run`, which still have them open."""
+        by_host: defaultdict[str, dict[str, tuple[str, StateReader]]] = defaultdict(dict)
+        for machine, reader in self._readers(may_read).items():
+            if contact := self._chosen_contacts.get(machine):
+                by_host[contact.host][machine] = contact.target, reader
+        loader = self._project.loader
+        rounds: list[Any] = []
+        for host, calls in by_host.items():
+            first_machine = next(iter(calls))
+            task = loader.tasks.get(self._chosen_contacts[first_machine].task_id)
+            play = loader.plays[task.play_id] if task else None
+            rounds.append(run.round_for(host, play, DirectMode({host: partial(on_open_machines, calls)})))
+        for host, result in run.answers(rounds):
+            failure = DirectCallFailure(str(result.get("msg")).removeprefix("Task failed: "))
+            self._answers |= result.get(ANSWER) or dict.fromkeys(by_host[host], failure)
+
+    def read_after_removals(self, removals: Iterable[Removal], guard: LoginGuard | None) -> None:
+        """Read the machines over new connections, after these `removals` have changed them."""
+        for key in (removal.key for removal in removals):
+            self._has_acted = True
+            if key.kind in ("path", "acl", "patch") or kind_of(key.kind).is_part:
+                self._own[key.scope].add_removed(key.id.file)
+        readers = self._readers(lambda machine: guard is None or guard.may_read(machine))
+        try:
+            self._answers = call_hosts(self._project, self._ledger, readers)
+        except AuthorError as error:  # the run itself is complete
+            self._answers = dict.fromkeys(readers, DirectCallFailure(str(error)))
+
+    def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
+        """Return a direct call for each machine that has something to read."""
+        requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
+        changed = [name for name, own in self._own.items() if own]
+        scopes = {key.scope for key in (*self._ran, *self.intact)}.union(changed, self._unreported)
+        for group in in_groups(scopes):
+            view = prefetched(self._ledger, Selection(scopes=group, entries=Entries.NAMED))
+            entries = [entry for scope in group for entry in view.named_entries(scope).values()]
+            view = with_blobs(view, digests_of_directories(entries))
+            for entry in entries:
+                self._count_unreported_as_run(entry)
+                if request := self._request_for(view, entry):
+                    requests[request.claim.machine][entry.key] = request
+        command_paths = {machine: list(dict.fromkeys(paths)) for machine, paths in self._command_paths.items()}
+        for machine, paths in command_paths.items():
+            self._choose_contact(machine, machine, paths[0].host)
+        # If nothing was changed, a repeated call would only find what its task has just found.
+        reader = partial(StateReader, scopes=(), probes=self._has_acted)
+        machines = [name for name in sorted({*requests, *command_paths}) if may_read(name) and name not in self._busy]
+        views = views_for(self._ledger, {name: requests[name] for name in machines}, probes=self._has_acted)
+        return {
+            name: reader(views[name], name, requests=requests[name], command_paths=command_paths.get(name, ()))
+            for name in machines
+        }
+
+    def _choose_contact(self, machine: str, scope: str, host: str) -> None:
+        """Read `machine` through the connection with which `host` has worked on `scope`, unless it has one already."""
+        if contact := self._contacts.get((scope, host)):
+            # Each item of a loop may have its own delegate. Only the controller is also reached under other names.
+            is_local = machine == CONTROLLER and contact.target == contact.host
+            self._chosen_contacts.setdefault(machine, contact if is_local else contact._replace(target=machine))
+
+    def _count_unreported_as_run(self, entry: LedgerEntry) -> None:
+        """Have `entry` read if one of its tasks has run, but has not said what it changed."""
+        unreported = self._unreported.get(entry.key.scope)
+        if not unreported:
+            return
+        for claim in entry.claims:
+            if _task_of(claim) in unreported and not claim.implied:
+                self._ran[entry.key].setdefault(claim.claimant, "")
+
+    def _request_for(self, view: Ledger, entry: LedgerEntry) -> Request | None:
+        """Return what to ask the host about `entry`, or None if its reading stays as it is."""
+        key = entry.key
+        own = self._own[key.scope]
+        if not (key in self._ran or entry.reading) or not entry.is_readable:
+            return None
+        ran = self._claims_that_ran(entry)
+        claim = deciding_claim(entry, None)  # the claim whose call and route are used to read the resource
+        if claim is None:
+            return None
+        if not (ran or key in self.intact):  # then only if another task has changed its file, or one in its tree
+            is_affected = own and (own.may_concern(key.id.file) or self._has_changed_file_in(view, entry))
+            if not is_affected:
+                return None
+        if entry.override and not entry.reading and len(ran) < _count_of_tasks(entry):
+            # Release 0.7 had no readings, and noted the harmless differences of all tasks in `override`. A reading
+            # after only some of the tasks would replace that, and the differences of the others would become drift.
+            return None
+        if ran and claim not in ran:
+            claim = ran[-1]
+        self._choose_contact(claim.machine, key.scope, claim.host)
+        tasks = self._tasks[key] = self._tree_tasks(view, entry, ran)
+        needs_content = self._has_acted and self._secrets.are_in_use and key.id.file in own.contents
+        return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
+
+    def _has_changed_file_in(self, view: Ledger, entry: LedgerEntry) -> bool:
+        """Whether the run may have changed a file in the manifest of `entry`."""
+        if not Reading.of(entry).manifest:
+            return False
+        if any(key.scope == entry.key.scope for key in self._written_trees):  # only the host knows their files
+            return True
+        manifest = manifest_of(entry, view.content) or {}
+        return any(map(self._own[entry.key.scope].may_concern, manifest))
+
+    def _claims_that_ran(self, entry: LedgerEntry) -> list[Claim]:
+        claimants = self._ran.get(entry.key, ())
+        return [claim for claim in entry.claims if claim.claimant in claimants and not claim.implied]
+
+    def _tree_tasks(self, view: Ledger, entry: LedgerEntry, ran: Sequence[Claim]) -> TreeTasks:
+        """Return what the tasks that `ran` manage below the directory of `entry`.
+
+        An `unarchive` manages the files in its listing, a packed list of their names. A `file` task with `recurse`
+        manages some attributes, such as the owner, of everything below.
+        """
+        is_tree = kind_of(entry.key.kind).is_tree
+        if not ran or not (is_tree or (entry.attributes or {}).get("type") == "directory"):
+            return TreeTasks()
+        listing_of = self._ran[entry.key]
+        writers = [claim for claim in ran if managed_in_tree(claim) and (is_tree or listing_of[claim.claimant])]
+        listings = {listing_of[claim.claimant] for claim in writers} - {""}
+        below = (recursive_aspects(claim, view.arguments(claim.arguments) or {}) for claim in ran)
+        return TreeTasks(
+            listings=tuple(sorted(listings)),
+            listed=frozenset[str]().union(*map(managed_in_tree, writers)),
+            below=frozenset[str]().union(*below),
+            are_all=len(ran) == _count_of_tasks(entry),
+        )
+
+    # -- recording -----------------------------------------------------------------------------------------------
+
+    def record(self, succeeded: Collection[str] = ()) -> list[str]:
+        """Write what has been read to the ledger. Return the lines that the operator must see.
+
+        `succeeded` are the hosts that have come through all their tasks.
+        """
+        self._succeeded = set(succeeded)
+        notes = defaultdict[str, list[str]](list)
+        answers = dict(sorted(self._answers.items()))
+        states = [answer for answer in answers.values() if isinstance(answer, MachineState) and not answer.is_replaced]
+        for group in in_groups(states):
+            try:
+                update(self._ledger, partial(self._transaction_for, group))
+            except AuthorError as error:  # the run itself is complete
+                answers |= dict.fromkeys((state.machine for state in group), DirectCallFailure(str(error)))
+        for machine, answer in answers.items():
+            if isinstance(answer, DirectCallFailure):
+                notes[
+                    f"the final state check failed, so this run's changes may be reported as drift: {answer.reason}"
+                ].append(machine)
+            elif names := self._altered.get(machine):
+                notes[f"{_NO_DRIFT}: {join_names(names, _MAX_NAMES)}"].append(machine)
+        mask = self._project.secrets.mask
+        return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
+
+    def record_command_paths(self, succeeded: Collection[str], *, is_partial: bool) -> None:
+        """Write the paths that make commands of the hosts in `succeeded` unnecessary. Raises LedgerError.
+
+        `is_partial` says that the run has left out tasks, whose paths must stay.
+        """
+        states = {machine: answer for machine, answer in self._answers.items() if isinstance(answer, MachineState)}
+        unread = {
+            each.host for machine, paths in self._command_paths.items() if machine not in states for each in paths
+        }
+        done = [each for state in states.values() for each, is_done in state.commands.items() if is_done is not False]
+        record_command_paths(self._ledger, self._stack, set(succeeded) - unread, done, keeps_others=is_partial)
+
+    def _transaction_for(self, answers: Sequence[MachineState]) -> Transaction:
+        scopes = {key.scope for answer in answers for key in answer.versions}
+        secret_runs = {(SECRET_RUNS, answer.machine) for answer in answers}
+        view = prefetched(self._ledger, Selection(scopes=scopes, entries=Entries.NAMED, documents=secret_runs))
+        trees = [key for answer in answers for key in answer.trees]
+        view = with_blobs(view, manifest_digests(self._ledger.find(trees).values()))
+        transaction = Transaction()
+        for answer in answers:
+            self._add_readings(view, answer, transaction)
+        return transaction
+
+    def _add_readings(self, view: Ledger, answer: MachineState, transaction: Transaction) -> None:
+        altered: set[str] = set()
+        own = self._own[answer.machine]
+        for key in self._written_trees.intersection(answer.trees):
+            own.add_written_tree(path for paths in answer.trees[key].listed for path in paths)
+        for scope in {key.scope for key in answer.versions}:
+            entries = view.named_entries(scope)
+            for entry in (entry for key, entry in entries.items() if key in answer.versions):
+                read = self._with_reading(view, entry, answer, transaction, altered)
+                if read != entry:
+                    transaction.put.append(read)
+            if scope == answer.machine and self._ran:
+                transaction.put += self._secrets.with_checked(view, scope, entries.values(), self._has_checked)
+        self._altered[answer.machine] = sorted(altered)
+
+    def _has_checked(self, key: Key, claim: Claim) -> bool:
+        return claim.claimant in self._ran.get(key, ())
+
+    def _with_reading(
+        self, view: Ledger, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
+    ) -> LedgerEntry:
+        """Return `entry` with its new reading.
+
+        Its manifest is added to `transaction`, and the names of what has changed after its task to `altered`.
+        """
+        key = entry.key
+        ran = self._claims_that_ran(entry)
+        own = self._own[key.scope]
+        was_read = key in answer.observed
+        has_read_failed = key in answer.unprobed
+        if not was_read and not has_read_failed:  # no read was tried, since the run has changed nothing
+            return replace(entry, reading=AS_RECORDED, override="") if ran else entry
+        old = Reading.of(entry)
+        expected = expected_state(entry)
+        claims = ran or [claim for claim in entry.claims if claim.stack == self._stack and key in self.intact]
+        has_failed = any(claim.host not in self._succeeded for claim in claims)
+        intact = Intact() if has_failed else self.intact.get(key, Intact())
+        state = expected
+        if was_read:
+            state = new_state(entry, own_attributes(answer.observed[key]), ran, own, intact)
+        if has_failed and ran:
+            state = state_after_failure(entry, state, self._lost.get(key, {}))
+        # Unmet: its task would change it again at once, or that is unknown. Drift then does not go by that task's call.
+        is_unmet = key in answer.unmet or has_read_failed
+        if not ran or has_failed:
+            is_unmet = old.is_unmet
+        elif not self._has_acted and len(ran) < _count_of_tasks(entry):  # the others' calls have not been repeated
+            is_unmet |= old.is_unmet
+        reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet)
+        if claims and state != expected and drifted_attributes(entry, state):
+            altered.add(_name_of(entry))
+        if tree := answer.trees.get(key):
+            earlier = manifest_of(entry, view.content)
+            tasks = self._tasks[key]
+            is_altered, paths = altered_files(earlier, tree, tasks, own, intact)
+            if has_failed and not all(own.has_reported(path, tree.states.get(path)) for path in paths):
+                return replace(entry, reading="")  # drift then compares the files with what the task wants
+            is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
+            if paths and is_secret:
+                altered.add(_name_of(entry))
+            else:
+                altered.update(paths)
+            if not tasks.listings:  # no task has written the files anew, so an earlier alteration is still there
+                is_altered |= old.is_altered
+            manifest = new_manifest(earlier or {}, tree, tasks, own, intact)
+            digest = old.manifest if manifest == earlier else self._store_manifest(manifest, transaction)
+            if tasks.are_all and not (tasks.listed or tasks.below):  # no task manages the files any more
+                digest = ""
+            reading = reading._replace(manifest=digest, is_altered=is_altered)
+        elif has_read_failed:
+            reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
+        override = entry.override
+        if ran and not has_failed:
+            override = Override.text(self._ledger.codec, answer.differences.get(key, ()))
+        secret = entry.secret
+        if self._has_acted and (key in self._ran or key in self.intact):
+            secret = self._secrets.markers_of(entry, answer.observed.get(key), own)
+        return replace(entry, reading=reading.text, override=override, secret=secret)
+
+    def _store_manifest(self, manifest: Manifest, transaction: Transaction) -> str:
+        """Add `manifest` to `transaction` as a blob, and return its digest."""
+        data = json.dumps(manifest, separators=(",", ":"), sort_keys=True).encode()
+        digest, blob = self._ledger.codec.content(data)
+        transaction.blobs[digest] = blob
+        return digest
+
+
+def _former_values(resource: Resource) -> Attributes:
+    after = resource.after or {}
+    return {name: value for name, value in (resource.before or {}).items() if after.get(name, value) != value}
+
+
+def _count_of_tasks(entry: LedgerEntry) -> int:
+    return sum(not claim.implied for claim in entry.claims)
+
+
+def _task_of(claim: Claim) -> tuple[str, ...]:
+    return claim.claimant[:-1]  # without the loop item
+
+
+def _name_of(entry: LedgerEntry) -> str:
+    """Return the path of a file or of the file around a line, and otherwise the kind and the name."""
+    is_in_file = entry.key.kind == "path" or kind_of(entry.key.kind).is_part
+    if is_in_file and not entry.is_hidden and entry.key.identity.startswith("/"):
+        return entry.key.id.file
+    return f"{entry.key.kind} {entry.label}"

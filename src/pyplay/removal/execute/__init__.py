@@ -1,0 +1,15 @@
+"""Carry out the removals that a prune, an undo, a destroy or a replacement has decided.
+
+Suppose that a site's file is removed from `/etc/nginx/conf.d`:
+
+1. `probing` tries that in check mode, so that the user approves what will really happen.
+2. `remover` opens the run in the ledger, and sends the machine's removals to a worker.
+3. There, `removal_calls` goes through them in order. `trust` checks who has reported the file, and `lockout` whether
+   the login depends on it.
+4. `undo_module` calls pyplay's own module for a file. For a package, `by_module` would call the task's module.
+5. `outcomes` and `history_steps` record the result.
+6. `notifying` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
+
+`in_batches` repeats steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an undo, `dry_run`
+first checks that those can run, and `rollback` adds the `pre_tasks` and `post_tasks` of a rolling play.
+"""

@@ -1,0 +1,192 @@
+"""Carry out the removals of an undo in the batches of its run, with their handlers, and optionally with the drain.
+
+A rolling play usually takes a host out of service in its `pre_tasks`, and checks and returns it in its `post_tasks`.
+With `--run-pre-post-tasks`, an undo runs those around each batch.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.sections import Section
+from pyplay.ledger.runs import amend
+from pyplay.plan.model.removals import Disposition, by_machine
+from pyplay.recording.controller.rollouts import unfinished_of
+from pyplay.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
+from pyplay.removal.common.order import Graph
+from pyplay.removal.common.selection import PRE_POST_OPTION
+from pyplay.removal.execute.in_batches import in_batches
+from pyplay.removal.execute.remover import FAILED
+from pyplay.report.shown import join_names
+from pyplay.run.history.queries import failed_hosts
+from pyplay.run.resume.pending_store import NOTIFY
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.language.playbook.model import Play
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.plan.model.removals import Removal
+    from pyplay.removal.execute.notifying import FindPlaybooks, RemovalHandlers
+    from pyplay.removal.execute.remover import Remover
+    from pyplay.scheduler.graph_run.targets import TaskNeeds
+    from pyplay.scheduler.rollout import Rollout
+
+
+class Rollback:
+    """The batches in which the undo of `run` makes its `removals`, and runs the handlers that are `pending`.
+
+    With `drains`, each batch of a rolling play also runs the `pre_tasks` and `post_tasks`. A host that the run has left
+    unfinished then gets a batch even if it has nothing to roll back.
+    """
+
+    def __init__(
+        self,
+        remover: Remover,
+        handlers: RemovalHandlers,
+        run: RunRecord,
+        rollouts: Sequence[Rollout],
+        *,
+        removals: Sequence[Removal],
+        pending: Mapping[HostTask, Mapping[str, str]],
+        drains: bool,
+    ) -> None:
+        self._remover = remover
+        self._handlers = handlers
+        self._run = run
+        self._pending = pending
+        self._drains = drains
+        self._unfinished = {play: set(hosts) for play, hosts in unfinished_of(remover.ledger, run).items()}
+        failed = set[str]().union(*self._unfinished.values())
+        if run.rollouts is None:  # its release has recorded no failures in the ledger
+            failed |= failed_hosts(run.name) | {task.host for task in pending}
+        schedule = Schedule(rollouts, failed)
+        self._maybe_drained = [
+            HostTask(host, play)
+            for play, hosts in self._unfinished.items()
+            for host in sorted(hosts)
+            if schedule.rollout_at(play).is_rolling and remover.covers_host(host)
+        ]
+        self.batches = schedule.batches(removals, [*pending, *(self._maybe_drained if drains else ())])
+        self.drained: defaultdict[str, list[str]] = defaultdict(list)  # the hosts, by the address of their play
+        for batch in self.batches:
+            if drains and batch.rollout.is_rolling:
+                self.drained[batch.rollout.play] += batch.hosts
+        self._plays = {play.address: play for play in handlers.runs.plays}
+        handlers.runs.with_sections = list(self.drained)
+
+    @property
+    def due_handlers(self) -> dict[str, set[str]]:
+        """The keys of the handlers that are to run, by host."""
+        due: defaultdict[str, set[str]] = defaultdict(set)
+        for task, handlers in self._pending.items():
+            due[task.host].update(handlers)
+        for removal in (removal for batch in self.batches for removal in batch.removals):
+            for host, _play, name in removal.handlers:
+                due[host].add(NOTIFY + name)
+        return due
+
+    def without_repeated(self, actions: Iterable[Removal]) -> list[Removal]:
+        """Return `actions` without the `pre_tasks` and `post_tasks` that run again."""
+        plays = [self._plays[address] for address in self.drained if address in self._plays]
+        sections = Section(block for play in plays for block in (*play.pre_tasks, *play.post_tasks))
+        return [action for action in actions if action.claim.address not in sections]
+
+    def notes(self) -> Iterator[str]:
+        """Yield the lines of the preview about the batches, and about the tasks that run around them or are skipped."""
+        yield from batch_notes(self.batches, "undo")
+        rolling = dict.fromkeys(batch.rollout.play for batch in self.batches if batch.rollout.is_rolling)
+        if self._drains and not rolling:
+            yield f"No rolling play has anything to undo, so {PRE_POST_OPTION} runs no task."
+        for address in rolling:
+            play, name = self._plays.get(address), address.rpartition(SEPARATOR)[2]
+            if self._drains and play:
+                yield from _section_lines(name, *self._handlers.runs.preparation.sections[address])
+            elif not self._drains and (play is None or play.pre_tasks or play.post_tasks):
+                yield (
+                    f"Warning: the rolling play '{name}' is undone without its pre_tasks and post_tasks, "
+                    f"such as a drain or a health check. To run them around each batch, add {PRE_POST_OPTION}."
+                )
+        if self._maybe_drained and not self._drains:
+            hosts = join_names([task.host for task in self._maybe_drained])
+            command = f"pyplay undo {self._run.name} {PRE_POST_OPTION}"
+            yield f"The rolling play did not finish on {hosts}, which may still be drained. To finish it: {command}"
+
+    def carry_out(self, find_playbooks: FindPlaybooks) -> None:
+        """Go through the batches, within `Remover.as_run`. Raises AuthorError."""
+
+        def around(batch: RemovalBatch) -> set[str]:
+            earlier: defaultdict[str, dict[str, str]] = defaultdict(dict)
+            for task in batch.tasks.intersection(self._pending):
+                earlier[task.host] |= self._pending[task]
+            if batch.rollout.play in self.drained:
+                return self._while_drained(batch, earlier)
+            return self._handlers.around(batch, earlier, find_playbooks)
+
+        in_batches(self._remover, self.batches, around)
+        self._handlers.report_pending()
+
+    def _while_drained(self, batch: RemovalBatch, earlier: Mapping[str, Mapping[str, str]]) -> set[str]:
+        """Roll `batch` back between its `pre_tasks` and `post_tasks`, and return the hosts that have failed."""
+        remover, runs, play = self._remover, self._handlers.runs, self._plays[batch.rollout.play]
+        impossible = [removal for removal in batch.removals if removal.disposition is Disposition.FAIL]
+        failed = {removal.claim.host for removal in impossible}  # such a host stays in service, as it is
+        hosts = [host for host in batch.hosts if host not in failed]
+        unfinished = self._unfinished.setdefault(play.address, set())
+        unfinished.update(hosts)
+        self._save_unfinished()
+        failed |= runs.run_section(play, hosts, is_pre=True)
+
+        due = [removal for removal in batch.removals if removal.claim.host not in failed]
+        late = _managed_by_post_tasks(due, play)
+        late_keys = {removal.key for removal in late}
+        first = [*impossible, *(removal for removal in due if removal.key not in late_keys)]
+        earlier = {host: handlers for host, handlers in earlier.items() if host not in failed}
+        failed |= self._handlers.around(replace(batch, removals=first), earlier) | remover.hosts_that_missed(first)
+
+        failed |= runs.run_section(play, [host for host in hosts if host not in failed], is_pre=False)
+        unfinished.difference_update(set(hosts) - failed)
+        self._save_unfinished()
+        if drained := [host for host in hosts if host in failed]:
+            remover.print_line(f"The play did not finish on {join_names(drained)}, which may still be drained.")
+        if failed:
+            remover.code = max(remover.code, FAILED)
+        remover.carry_out([removal for removal in late if removal.claim.host not in failed])
+        return failed
+
+    def _save_unfinished(self) -> None:
+        unfinished = {play: sorted(hosts) for play, hosts in self._unfinished.items() if hosts}
+        amend(self._remover.ledger, self._run.name, unfinished=unfinished or None)
+
+
+def _section_lines(name: str, pre: Sequence[TaskNeeds], post: Sequence[TaskNeeds]) -> Iterator[str]:
+    if not (pre or post):
+        yield f"The rolling play '{name}' has no pre_tasks or post_tasks."
+        return
+    yield f"Each batch of the play '{name}' also runs these tasks:"
+    for tasks, when in ((pre, "before the undo"), (post, "after the handlers")):
+        yield from (f"    {'  ' * task.depth}! {task.label}  [{when}]" for task in tasks)
+
+
+def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Removal]:
+    """Return the `removals` that follow the `post_tasks`, since those would overwrite them, and what waits for these.
+
+    An example is a flag file that takes its host out of service. One that notifies a handler must not wait.
+    """
+    section = Section(play.post_tasks)
+
+    def is_late(removal: Removal) -> bool:
+        return not removal.handlers and any(claim.address in section for claim in removal.entry.claims)
+
+    late: list[Removal] = []
+    for group in by_machine(removal for removal in removals if removal.changes).values():
+        graph = Graph(group)
+        for removal in filter(is_late, group):
+            graph.hold_up(removal)
+        late += (
+            removal for removal in group if is_late(removal) or (graph.waits_for(removal) and not removal.handlers)
+        )
+    return late

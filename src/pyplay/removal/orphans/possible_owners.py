@@ -1,0 +1,280 @@
+"""Find the tasks that may still want a recorded resource, although the plan does not list it. A prune keeps it then.
+
+The candidates are the tasks with a doubt (see `uncertain_tasks`), such as one that is skipped because of a registered
+result.
+
+The task that made the resource is a possible owner if it has a doubt. But another task can be one, too. Say that "Copy
+key" wrote `/etc/app/key`, and is then renamed to "Install key". It has `when: not key.stat.exists`, so it is skipped
+and names no resource. The old task looks deleted, and its file looks unwanted.
+
+So a task with a doubt also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits
+the resource. A wrong guess only keeps a resource.
+
+In an address such as `site.yml > Web > Setup@1f3a > Copy key`, `@` starts the digest of an include's arguments. The
+names of runs sort by time, so `<=` tells which of two runs came first.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.removal.common.retention import FUTURE_RUN
+from pyplay.removal.orphans.evidence import Reason
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.plan.model.steps import Step
+    from pyplay.recording.controller.read_records import ReadRecord
+    from pyplay.recording.worker.attachments import TaskReads
+    from pyplay.removal.orphans.coverage import PlanCoverage
+    from pyplay.removal.orphans.uncertain_tasks import TaskWithDoubt
+
+# The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
+_DUPLICATE_SUFFIX = re.compile(r"#\d+")
+_NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
+_SERVICE_OPTIONS = ("name", "service", "unit")
+_MANAGER_OPTIONS = frozenset({"daemon_reload", "daemon-reload", "daemon_reexec", "daemon-reexec", "scope", "no_block"})
+_MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are searched in each identity
+
+
+class _Owner(NamedTuple):
+    """A possible owner, with the name and the doubt of its task. The claim's own task sorts first."""
+
+    is_other_task: bool
+    name: str
+    doubt: str
+
+
+class PossibleOwners:
+    """Finds the possible owners of the resources in `entries`, which are those of one machine or server."""
+
+    def __init__(self, coverage: PlanCoverage, entries: Collection[LedgerEntry]) -> None:
+        self._coverage = coverage
+        self._entries = entries
+        self._owners: dict[tuple[object, ...], _Index] = {}  # a cache for `_owners_for`
+
+    def doubt(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return why some task may still want the resource of `claim`, or "" if none may."""
+        owner = self._likeliest(entry, claim)
+        if owner is None:
+            return ""
+        verb = "manage" if owner.is_other_task else "still declare"
+        return f"the task '{owner.name}' may {verb} this resource; {owner.doubt}"
+
+    def undecided_task(self, entry: LedgerEntry, claim: Claim) -> str | None:
+        """Return the name of the likeliest possible owner of the resource, if the plan leaves that task undecided."""
+        owner = self._likeliest(entry, claim)
+        return owner.name if owner is not None and owner.doubt is Reason.UNDECIDED else None
+
+    def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Owner | None:
+        """Return a possible owner of the resource, if it has any. The task of `claim` is preferred."""
+        record = self._coverage.records.of(entry, claim)
+        owners = self._owners_for(claim, record)
+        candidates = owners.matching(entry.key.identity)
+        if entry.key.kind == "service":  # its task may name it by an alias, such as `mysql` for `mariadb.service`
+            candidates |= owners.matching(_subject_in(self._coverage.arguments_of(claim)))
+        for owner, reads in owners.unless_item_is_gone:
+            if record is None or not self.has_lost_its_item(claim, record, reads.item_keys):
+                candidates.add(owner)
+        is_at_endpoint = entry.key.scope != claim.machine  # it is on a server or in a cloud
+        attributes = entry.attributes or {}
+        if is_at_endpoint and "name" in attributes:
+            candidates |= owners.matching(str(attributes["name"]))  # a cloud's id does not contain the name
+        return min(candidates, default=None)
+
+    def has_lost_its_item(self, claim: Claim, record: ReadRecord, item_keys: Collection[str] | None) -> bool:
+        """Whether none of the items that the task of `claim` has now can be the claim's item with a new resource.
+
+        With `dest: "{{ item | site_file }}"`, a plugin chooses each name and may do so from the host's state. But that
+        cannot explain why a site is missing from the list. Items are told apart by their keys, such as `[blog]`. If the
+        loop has a label, `item_keys` has the keys that its items would have without it.
+        """
+
+        def is_other_item(step: Step) -> bool:
+            if step.key not in _NO_KEY:
+                if step.key == claim.item:
+                    return False
+                if item_keys is None or step.key in item_keys:  # the key comes from the item itself
+                    return True
+            # The key is missing, or is a label, which may depend on the host's state as well. But if the step's
+            # resources already had their claims beside this one, they cannot have taken its place.
+            runs = [
+                self._claim_runs.get((resource.id, claim.host, step.address), FUTURE_RUN) for resource in step.managed
+            ]
+            return max(runs, default=FUTURE_RUN) <= record.run
+
+        steps = self._coverage.steps_by_address(claim.host).get(claim.address, ())
+        return bool(steps) and all(map(is_other_item, steps))
+
+    @cached_property
+    def _claim_runs(self) -> dict[tuple[ResourceId, str, str], str]:
+        """The run that has last changed each claim, by its resource, host and address."""
+        return {
+            (entry.key.id, claim.host, claim.address): claim.run for entry in self._entries for claim in entry.claims
+        }
+
+    @cached_property
+    def _first_runs(self) -> dict[tuple[str, str], str]:
+        """By host and address, the oldest run in which a task has made one of its claims."""
+        runs: dict[tuple[str, str], str] = {}
+        for entry in self._entries:
+            for claim in entry.claims:
+                key = claim.host, stable_address(claim.address)
+                runs[key] = min(runs.get(key, claim.run), claim.run)
+        return runs
+
+    def _has_lost_its_include(self, claim: Claim) -> bool:
+        """Whether the task of `claim` was loaded by an include whose address no longer exists in the playbook."""
+        address = stable_address(claim.address)
+        include = _innermost_include(address)
+        addresses = self._coverage.loaded.addresses
+        return include is not None and include not in addresses and address not in addresses
+
+    def _owners_for(self, claim: Claim, record: ReadRecord | None) -> _Index:
+        """Return the tasks with a doubt that may be the task of `claim`, even if that was renamed or moved since."""
+        key = claim.host, stable_address(claim.address), claim.action, claim.sources, claim.run, record
+        if key not in self._owners:
+            owners = self._owners[key] = _Index()
+            for task in self._coverage.tasks_with_doubts(record, claim.sources).of(claim.host):
+                self._add_owner(owners, task, claim, record)
+        return self._owners[key]
+
+    def _add_owner(self, owners: _Index, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> None:
+        """Add `task` to `owners` if it resembles the task of `claim`. A wrong guess only keeps a resource."""
+        step = task.step
+        is_own = self._is_task_of(claim, task)
+        owner = _Owner(is_other_task=not is_own, name=step.title or step.name, doubt=task.doubt)
+        if is_own and task.certain_loop is not None:  # its items are certain, but not the names of their resources
+            owners.unless_item_is_gone.add((owner, task.certain_loop))
+        elif is_own or self._may_own_any_resource(task, claim):
+            owners.always.add(owner)
+        elif _are_similar_modules(step.action, claim.action) and not _names_no_service(step):
+            subject = _subject_in(step.arguments or {})
+            if subject:
+                owners.by_ending["/" + subject.lstrip("/")].add(owner)
+            if (claim.handler and step.handler) or self._may_be_renamed(task, claim, record):
+                # A looser match: `key` for `/etc/key`, `nginx` for `nginx=1.24`. An empty word fits every resource.
+                basename = subject.rpartition("/")[2]
+                word, _, _version = basename.partition("=")
+                owners.add_word(word, owner)
+
+    def _is_task_of(self, claim: Claim, task: TaskWithDoubt) -> bool:
+        """Whether `task` is the task of `claim`, or an include that may have kept the host from it."""
+        if not _is_in(stable_address(claim.address), stable_address(task.step.address)):
+            return False
+        if not task.may_choose_other_file:
+            return True
+        # The include has run, and the doubt is only about its choice of file. If it has chosen the file with the
+        # claim's task, that doubt does not matter.
+        include = self._coverage.loaded.include_of(claim.address)
+        _, entered = self._coverage.reached(claim.host)
+        return include is None or include.content not in entered
+
+    def _may_own_any_resource(self, task: TaskWithDoubt, claim: Claim) -> bool:
+        """Whether `task` may have taken over from the task of `claim`, whatever the resource is called."""
+        step = task.step
+        if step.open_ended:  # it may bring tasks or variables that the plan does not know
+            return True
+        if task.is_unread and self._has_lost_its_include(claim):  # an include of unknown tasks may be the lost one
+            return True
+        # The handler of a service is matched by the service's name.
+        is_for_service = traits_of(step.action).named_by[:1] == ("service",)
+        return claim.handler and step.handler and step.action == claim.action and not is_for_service
+
+    def _may_be_renamed(self, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> bool:
+        """Whether `task` may be the task of `claim` under a new address. One that existed beside it is not."""
+        coverage = self._coverage
+        old_address = stable_address(claim.address)
+        new_address = stable_address(task.step.address)
+        if record is not None:
+            # No read record has the tasks of an include that is never entered, so ask whether that include existed.
+            # This holds only while the old address exists. Otherwise the task may have been moved into the include.
+            include = task.skipped_include if old_address in coverage.loaded.addresses else ""
+            if coverage.existed(task.step.address, record) or (include and coverage.existed(include, record)):
+                return False
+        # The addresses differ at most in a suffix such as `#2`.
+        if _DUPLICATE_SUFFIX.sub("", new_address) == _DUPLICATE_SUFFIX.sub("", old_address):
+            return True
+        # A task that had claims of its own by the time of `claim` has existed beside the claim's task.
+        had_claims = self._first_runs.get((claim.host, new_address), FUTURE_RUN) <= claim.run
+        return not had_claims and not task.step.handler
+
+
+class _Index:
+    """The tasks with a doubt that may be the task of one claim.
+
+    Some count `always`, and others only if the resource's identity (its path or name) has a certain ending, or
+    contains a certain word. Those in `unless_item_is_gone` are loops, which the caller checks item by item.
+    """
+
+    def __init__(self) -> None:
+        self.always: set[_Owner] = set()
+        self.unless_item_is_gone: set[tuple[_Owner, TaskReads]] = set()
+        self.by_ending: defaultdict[str, set[_Owner]] = defaultdict(set)
+        self._by_word: defaultdict[str, set[_Owner]] = defaultdict(set)
+
+    def add_word(self, word: str, owner: _Owner) -> None:
+        """Add an owner for the identities that contain `word`. If there are too many words, add it for all."""
+        if word in self._by_word or len(self._by_word) < _MAX_WORDS:
+            self._by_word[word].add(owner)
+        else:
+            self.always.add(owner)
+
+    def matching(self, identity: str) -> set[_Owner]:
+        """Return the owners for the resource with this identity."""
+        owners = set(self.always)
+        if self.by_ending:
+            endings = (identity[start:] for start, character in enumerate(identity) if character == "/")
+            for ending in endings:  # `/etc/key`, then `/key`
+                owners.update(self.by_ending.get(ending, ()))
+        for word, owners_of_word in self._by_word.items():
+            if word in identity:
+                owners |= owners_of_word
+        return owners
+
+
+def _are_similar_modules(first: str, second: str) -> bool:
+    """Whether two modules can make the same resource, as `copy` and `template` can."""
+    both_traits = traits_of(first), traits_of(second)
+    return first == second or all(traits.whole_file or traits.downloads_file for traits in both_traits)
+
+
+def _subject_in(arguments: ModuleOptions) -> str:
+    """Return the option that names a task's resource, or "" if that is not known as text."""
+    subject = next(filter(None, map(arguments.get, ("dest", "path", *_SERVICE_OPTIONS))), None)
+    return subject if isinstance(subject, str) else ""
+
+
+def _names_no_service(step: Step) -> bool:
+    """Whether `step` only addresses the service manager itself, as a bare `daemon_reload` does."""
+    arguments = step.arguments or {}
+    return bool(arguments) and arguments.keys() <= _MANAGER_OPTIONS
+
+
+def _innermost_include(address: str) -> str | None:
+    """Return the address of the nearest include around `address`, which is recognized by its digest or its id."""
+    *outer_parts, _task = address.split(SEPARATOR)
+    while outer_parts:
+        if "@" in outer_parts[-1] or outer_parts[-1].startswith("id:"):
+            return SEPARATOR.join(outer_parts)
+        outer_parts.pop()
+    return None
+
+
+def _is_in(address: str, outer: str) -> bool:
+    """Whether the task at `address` is the task at `outer`, or was included by it.
+
+    An include is recognized even if its play or role has been renamed.
+    """
+    last_part = outer.rpartition(SEPARATOR)[2]
+    is_in_moved_include = "@" in last_part and last_part in address.split(SEPARATOR)[:-1]
+    return is_in_moved_include or address == outer or address.startswith(outer + SEPARATOR)
