@@ -1,4 +1,4 @@
-"""Find the steps of a plan that write *private* files, whose text only `--diff` shows.
+"""Find the steps of a plan that write *private files*, whose text only `--diff` shows.
 
 A file is private unless it is known to be world-readable both before and after the apply.
 """
