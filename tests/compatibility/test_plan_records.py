@@ -9,7 +9,7 @@ from pathlib import Path
 from public_surface import parse
 
 from pyplay.plan.model.codec import encode
-from pyplay.plan.model.records import RECORDS, stored_name
+from pyplay.plan.model.records import RECORDS, stored_fields
 
 RELEASED = parse(Path(__file__).with_name("plan_records.txt").read_text())
 
@@ -20,11 +20,8 @@ def members(kind) -> set[str]:
         return {f"={member.value}" for member in kind}
     if dataclasses.is_dataclass(kind):
         defaults = {
-            stored_name(kind, field.name): field.default
-            if field.default_factory is dataclasses.MISSING
-            else field.default_factory()
-            for field in dataclasses.fields(kind)
-            if field.init
+            stored: field.default if field.default_factory is dataclasses.MISSING else field.default_factory()
+            for _, stored, field in stored_fields(kind)
         }
     else:
         defaults = {name: kind._field_defaults.get(name, dataclasses.MISSING) for name in kind._fields}

@@ -29,7 +29,7 @@ from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.base.config.settings import Settings
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
 from pyplay.plan.file import archive
-from pyplay.plan.model.records import RECORDS, stored_name
+from pyplay.plan.model.records import RECORDS, stored_fields
 from pyplay.playset.application import Application
 from pyplay.playset.rollout import state
 from pyplay.playset.sync.store import _FORMAT as PLAYSET_FORMAT
@@ -120,7 +120,7 @@ def api():
 def formats():
     """Yield the fields of what is stored as records, under the number of its format."""
     for tag, kind in RECORDS.items():
-        yield f"format plan {archive.FORMAT_VERSION}", [f"{tag}.{stored_name(kind, name)}" for name in _fields(kind)]
+        yield f"format plan {archive.FORMAT_VERSION}", [f"{tag}.{name}" for name in _stored_names(kind)]
     for kind in (
         Application,
         *map(vars(state).get, ["Deployment", "Health", "Job", "Member", "Override", "Phase", "Rollout"]),
@@ -132,6 +132,10 @@ def _fields(kind):
     if issubclass(kind, Enum):
         return [member.value for member in kind]
     return [field.name for field in fields(kind) if field.init] if is_dataclass(kind) else kind._fields
+
+
+def _stored_names(kind):
+    return [stored for _, stored, _ in stored_fields(kind)] if is_dataclass(kind) else _fields(kind)
 
 
 def python_names(*, imported):

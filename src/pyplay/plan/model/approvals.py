@@ -45,7 +45,7 @@ class Approvals:
         if not steps:  # the host that was to run a run_once task may have dropped out
             if self._run_once_index is None:
                 self._run_once_index = _index(
-                    step for host_plan in self._plan.hosts.values() for step in host_plan.steps if step.once
+                    step for host_plan in self._plan.hosts.values() for step in host_plan.steps if step.keywords.once
                 )
             steps = _find(self._run_once_index, address, item)
         return sorted(steps, key=lambda step: step.address != address)

@@ -13,9 +13,10 @@ from __future__ import annotations
 import dataclasses
 import datetime as dt
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from enum import Enum
 from functools import cache
+from operator import attrgetter
 from typing import Any
 
 from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted, Verbatim
@@ -23,7 +24,7 @@ from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretF
 from pyplay.language.templating.secrecy.short import SecretPair
 from pyplay.language.templating.secrets import DerivedWord, SecretWord
 from pyplay.language.templating.vault_values import DecryptedText
-from pyplay.plan.model.records import RECORDS, STORED_FIELD_NAMES, TAGS_OF_0_1, stored_name
+from pyplay.plan.model.records import PARTS, RECORDS, STORED_FIELD_NAMES, TAGS_OF_0_1, stored_fields
 from pyplay.plan.model.values import Pending
 from pyplay.tasks.contract.value_types import JSON_SCALARS, ValueType, makers_by_tag, tagged, text_parts
 
@@ -76,11 +77,7 @@ def decode(text: str, vault: VaultSecrets | None = None) -> Any:
             return makers[tag](*data["v"])
         if tag not in _RECORDS:
             raise ValueError(f"unknown tag {tag}")
-        record = _RECORDS[tag]
-        for name, stored in STORED_FIELD_NAMES.get(record, {}).items():
-            if stored in data:  # a field that has its default is not stored
-                data[name] = data.pop(stored)
-        return record(**data)
+        return _record_of(_RECORDS[tag], data)
 
     decoder = json.JSONDecoder(object_hook=revive)
     try:
@@ -89,6 +86,24 @@ def decode(text: str, vault: VaultSecrets | None = None) -> Any:
     except (TypeError, LookupError) as error:
         raise ValueError(str(error)) from error
     return rows[-1]
+
+
+def _record_of(record: type, data: dict[str, Any]) -> Any:
+    """Return the `record` whose stored fields are in `data`. A field that has its default is not stored."""
+    if record not in STORED_FIELD_NAMES and record not in PARTS:
+        return record(**data)
+    paths = _paths(record)
+    by_part: dict[str, dict[str, Any]] = {"": {}}
+    for stored, value in data.items():
+        part, _, name = paths[stored].rpartition(".")
+        by_part.setdefault(part, {})[name] = value
+    own = by_part.pop("")
+    return record(**own, **{part: PARTS[record][part](**members) for part, members in by_part.items()})
+
+
+@cache
+def _paths(record: type) -> dict[str, str]:
+    return {stored: path for path, stored, _ in stored_fields(record)}
 
 
 class _Encoder:
@@ -125,8 +140,8 @@ class _Encoder:
     def _record(self, value: Any, kind: Any) -> Any:
         """Return the data of a record, without the fields that have their default."""
         data: dict[str, Any] = {_TAG: _RECORD_TAGS[kind]}
-        for name, stored, default in _fields(kind):
-            item = getattr(value, name)
+        for read, stored, default in _fields(kind):
+            item = read(value)
             if item is not default:
                 data[stored] = item if item.__class__ in JSON_SCALARS else self.data(item)
         is_mutable = kind.__hash__ is None
@@ -154,11 +169,8 @@ def _as_builtin(value: Any) -> Any:
 
 
 @cache
-def _fields(kind: Any) -> list[tuple[str, str, Any]]:
-    """Return the name, stored name and default of each constructor argument of `kind`."""
-    defaults: dict[str, Any]
+def _fields(kind: Any) -> list[tuple[Callable[[Any], Any], str, Any]]:
+    """Return the getter, stored name and default of each stored field of a dataclass, a named tuple or an enum."""
     if hasattr(kind, "__dataclass_fields__"):
-        defaults = {field.name: field.default for field in dataclasses.fields(kind) if field.init}
-    else:  # a named tuple, or an enum
-        defaults = dict.fromkeys(getattr(kind, "_fields", ("value",)), dataclasses.MISSING)
-    return [(name, stored_name(kind, name), default) for name, default in defaults.items()]
+        return [(attrgetter(path), stored, field.default) for path, stored, field in stored_fields(kind)]
+    return [(attrgetter(name), name, dataclasses.MISSING) for name in getattr(kind, "_fields", ("value",))]

@@ -6,6 +6,7 @@ format: a class may move or be renamed, but they must stay. A new field needs a 
 
 from __future__ import annotations
 
+import dataclasses
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
@@ -21,19 +22,24 @@ from pyplay.plan.model.snapshot import Failure, FileStatus, LargeFile, Snapshot
 from pyplay.plan.model.steps import (
     Basis,
     Call,
+    Ending,
     Expectation,
     HostPlan,
     HostStatus,
+    Outlook,
     Plan,
+    ShownValues,
     Step,
+    TaskKeywords,
     Transfer,
+    Undecided,
     Verdict,
     Versions,
 )
 from pyplay.run.history.owed import Debt, Owing
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterator, Mapping
 
     from pyplay.base.source.shapes import JsonObject
 
@@ -96,16 +102,32 @@ RECORDS: Mapping[str, type] = {
     "watch": Watch,
 }
 
+PARTS: Mapping[type, Mapping[str, type]] = {
+    Step: {
+        "keywords": TaskKeywords,
+        "shown": ShownValues,
+        "undecided": Undecided,
+        "outlook": Outlook,
+        "ending": Ending,
+    },
+}
+"""The fields that only group other fields. Plan files store their members as fields of the record itself."""
+
 STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {
     Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours"},
+    ShownValues: {"arguments": "shown_arguments", "keywords": "shown_keywords"},
     Step: {"irreversible": "lasting", "may_write": "unseen"},
 }
 """The fields that plan files store under another name than they have in the code."""
 
 
-def stored_name(record: type, field: str) -> str:
-    """Return the name under which plan files store a field of `record`."""
-    return STORED_FIELD_NAMES.get(record, {}).get(field, field)
+def stored_fields(record: Any) -> Iterator[tuple[str, str, dataclasses.Field[Any]]]:
+    """Yield each field that plan files store of the dataclass `record`, after its dotted path and its stored name."""
+    for field in dataclasses.fields(record):
+        if part := PARTS.get(record, {}).get(field.name):
+            yield from ((f"{field.name}.{path}", stored, member) for path, stored, member in stored_fields(part))
+        elif field.init:
+            yield field.name, STORED_FIELD_NAMES.get(record, {}).get(field.name, field.name), field
 
 
 TAGS_OF_0_1: Mapping[str, str] = {

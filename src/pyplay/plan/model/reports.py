@@ -61,7 +61,7 @@ def reports_of(
             digest = codec.arguments_digest(args, call.secret)
             blob = b""
         named = [resource.id for resource in managed if not resource.implied]
-        tainted = step.tainted or call.failed
+        tainted = step.ending.tainted or call.failed
 
         # An implied resource is linked to the named ones that it came along with. That link may reveal a secret name.
         has_implied = len(named) < len(managed)
@@ -147,7 +147,7 @@ def task_place(step: Step) -> str:
     if not path:
         return ""
     text = f"{path_in_project(path)}:{line}"
-    if step.key or step.is_private_item:
+    if step.key or step.keywords.is_private_item:
         text += f", item {step.item + 1}"
     return text
 
@@ -169,7 +169,7 @@ def _claim(stack: str, host: str, step: Step, call: Call, fields: Mapping[str, A
         module=call.module,
         machine=step.scope or host,
         binding=call.binding,
-        handler=step.handler,
+        handler=step.keywords.handler,
         route=step.route,
         lifecycle=step.lifecycle,
         **fields,

@@ -70,6 +70,95 @@ class Call:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class TaskKeywords:
+    """What the keywords and the kind of a step's task say.
+
+    Attributes:
+        is_private_item: The step is an item of a loop under `no_log`, and so has no `key`.
+        hides_diff: The task has `diff: false`, or a template there.
+        once: The step runs on one host on behalf of all (`run_once`).
+        handler: The task is a handler.
+    """
+
+    is_private_item: bool = False
+    hides_diff: bool = False
+    once: bool = False
+    handler: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ShownValues:
+    """What a plan needs only to show a step.
+
+    Attributes:
+        arguments: If the step's `arguments` is None, those that can be rendered one by one, and the others as written.
+        keywords: For an action or an undecided step, its `become_user` and a command's `environment`, if set.
+        no_log_options: For a third-party module, what its source says of the `no_log` of its options, by their names.
+        readable_files: Whether each file that the step writes is world-readable, if the host has been asked.
+    """
+
+    arguments: ModuleOptions | None = None
+    keywords: JsonObject = field(default_factory=dict[str, Any])
+    no_log_options: Mapping[str, bool] = field(default_factory=dict[str, bool])
+    readable_files: Mapping[str, bool] = field(default_factory=dict[str, bool])
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Undecided:
+    """What a plan knows of a step whose verdict is undecided.
+
+    Attributes:
+        condition: The `when` condition that an undecided step waits for.
+        decided_by: A task whose result would decide this step, if the plan were allowed to run that task.
+        probes: The check-mode calls that looked at the files of an undecided step. They predict nothing: only the
+            state that they found counts.
+    """
+
+    condition: str = ""
+    decided_by: str = ""
+    probes: tuple[Call, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Outlook:
+    """What a step does if the host stays as it is now. See `planning.worker.predict.expectation`.
+
+    Attributes:
+        preview: The resources of an undecided step, or of one that writes unknown text, as they would change if it ran
+            now. They are only displayed.
+        expected: What the step does if the host stays as it is now. None if that is unknown, or if `verdict` says it.
+        assumed: `preview` or `expected` rests on the present value of something that an earlier step may change.
+        follows: For a step that is expected to do nothing, the earlier task that may give it work after all.
+        removes: The step is undecided, and may remove something if it runs.
+        declaration: The line of the setting `read_only_tasks` that would let a plan run this step.
+    """
+
+    preview: tuple[Resource, ...] = ()
+    expected: Expectation | None = None
+    assumed: bool = False
+    follows: str = ""
+    removes: bool = False
+    declaration: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Ending:
+    """How a step has ended that really ran.
+
+    Attributes:
+        tainted: The step changed its resources and then failed, so they may be broken.
+        cut_off: One of the calls got no response, so it is unknown how far it got.
+        inert: In an apply, the step has certainly changed nothing, whatever its task reports.
+        detached: The step leaves a job running in the background.
+    """
+
+    tainted: bool = False
+    cut_off: bool = False
+    inert: bool = False
+    detached: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Step:
     """One task, or one item of its loop, on one host.
 
@@ -87,28 +176,13 @@ class Step:
         scope: The machine on which the step runs: a delegate or `CONTROLLER`. Empty for the host itself.
         delegate: In a plan, the inventory name of the delegate, or "". Unlike `scope`, it is set for a local one too.
         arguments: The rendered arguments, with `values.Pending` for unknown values. None if all are unknown.
-        shown_arguments: If `arguments` is None, those that can be rendered one by one, and the others as written.
-        shown_keywords: For an action or an undecided step, its `become_user` and a command's `environment`, if set.
-        no_log_options: For a third-party module, what its source says of the `no_log` of its options, by their names.
         calls: The module calls that the step makes.
-        probes: The check-mode calls that looked at the files of an undecided step. They predict nothing: only the
-            state that they found counts.
-        preview: The resources of an undecided step, or of one that writes unknown text, as they would change if it ran
-            now. They are only displayed.
-        expected: What the step does if the host stays as it is now. None if that is unknown, or if `verdict` says it.
-        assumed: `preview` or `expected` rests on the present value of something that an earlier step may change.
-        follows: For a step that is expected to do nothing, the earlier task that may give it work after all.
-        removes: The step is undecided, and may remove something if it runs.
-        declaration: The line of the setting `read_only_tasks` that would let a plan run this step.
         recreated: The resources that exist now, but that an earlier step removes, so that this step creates them.
         verdict: What the step does.
         settled: Whether no earlier step can affect what the probe saw.
         reason: Why the step is undecided, unsettled or a failure.
-        condition: The `when` condition that an undecided step waits for.
-        decided_by: A task whose result would decide this step, if the plan were allowed to run that task.
         answer: A result that the apply reuses instead of running the step again.
         diffs: The changes to file contents, in the format of a result's `diff`.
-        readable_files: Whether each file that the step writes is world-readable, if the host has been asked.
         partial_text: The text of a file whose content is only partly known, with placeholders (see `values`).
         transfer: What `synchronize` sends and deletes.
         harmless: The step counts as no change, whether or not it runs. Examples are an undecided `stat`, and a command
@@ -121,18 +195,10 @@ class Step:
         ran: The plan has run the step for real, since it only reads.
         irreversible: No undo takes back what the step changes, as with a command.
         private: The task has `no_log`.
-        is_private_item: It is an item of such a task's loop, and so has no `key`.
-        hides_diff: The task has `diff: false`, or a template there.
-        once: The step runs on one host on behalf of all (`run_once`).
-        handler: The task is a handler.
         open_ended: The step may include tasks or set variables that the plan does not know about, as an include with
             an unknown file name does. In an apply, it marks a task that has run without being compared with the plan.
         lifecycle: The task's lifecycle rules as JSON data. The ledger stores them with the task's claims.
         replacement: The old resources that the step replaces.
-        tainted: The step changed its resources and then failed, so they may be broken.
-        cut_off: One of the calls got no response, so it is unknown how far it got.
-        inert: In an apply, the step has certainly changed nothing, whatever its task reports.
-        detached: The step leaves a job running in the background.
         route: The variables that decide which user runs the step, such as `ansible_become_user`.
         secret: `route`, `address` or `name` contains a secret.
         result: The step's result, if it changes nothing and a later task uses the result. `apply --no-refresh`
@@ -155,33 +221,19 @@ class Step:
     action: str = ""
     scope: str = ""
     delegate: str = ""
+    private: bool = False
 
     # Its arguments, and the calls that were made with them.
     arguments: ModuleOptions | None = None
-    shown_arguments: ModuleOptions | None = None
-    shown_keywords: JsonObject = field(default_factory=dict[str, Any])
-    no_log_options: Mapping[str, bool] = field(default_factory=dict[str, bool])
     calls: tuple[Call, ...] = ()
-    probes: tuple[Call, ...] = ()
-
-    # What it does if the host stays as it is now. See `planning.worker.predict.expectation`.
-    preview: tuple[Resource, ...] = ()
-    expected: Expectation | None = None
-    assumed: bool = False
-    follows: str = ""
-    removes: bool = False
-    declaration: str = ""
 
     # What it does, and how certain that is.
     recreated: tuple[ResourceId, ...] = ()
     verdict: Verdict = Verdict.NONE
     settled: bool = True
     reason: str = ""
-    condition: str = ""
-    decided_by: str = ""
     answer: ResultView | None = None
     diffs: tuple[Mapping[str, Any], ...] = ()
-    readable_files: Mapping[str, bool] = field(default_factory=dict[str, bool])
     partial_text: str = ""
     transfer: Transfer | None = None
     harmless: bool = False
@@ -191,21 +243,10 @@ class Step:
     ran: bool = False
     irreversible: bool = False
 
-    # What its task's keywords and kind say.
-    private: bool = False
-    is_private_item: bool = False
-    hides_diff: bool = False
-    once: bool = False
-    handler: bool = False
-
     # For the checks of an apply, and for the ledger.
     open_ended: bool = False
     lifecycle: JsonObject = field(default_factory=dict[str, Any])
     replacement: Replacement | None = None
-    tainted: bool = False
-    cut_off: bool = False
-    inert: bool = False
-    detached: bool = False
     route: JsonObject = field(default_factory=dict[str, Any])
     secret: bool = False
     result: ResultView | None = None
@@ -216,6 +257,13 @@ class Step:
     # How it compares with the last apply.
     signature: str = ""
     standing: bool = False
+
+    # The parts that only some kinds of step have.
+    keywords: TaskKeywords = TaskKeywords()
+    shown: ShownValues = ShownValues()
+    undecided: Undecided = Undecided()
+    outlook: Outlook = Outlook()
+    ending: Ending = Ending()
 
     @property
     def resources(self) -> Iterator[Resource]:
@@ -256,7 +304,7 @@ class Step:
     @property
     def is_expected_idle(self) -> bool:
         """Whether the step changes nothing if the host stays as it is now, although that is not certain."""
-        return self.expected in (Expectation.SKIPPED, Expectation.UNCHANGED)
+        return self.outlook.expected in (Expectation.SKIPPED, Expectation.UNCHANGED)
 
     @property
     def is_only_counted(self) -> bool:
@@ -264,7 +312,9 @@ class Step:
 
         A step that may remove something, or may do what the apply cannot check, is listed even then.
         """
-        return self.is_expected_idle and not (self.removes or self.replacement or self.open_ended or self.on_device)
+        return self.is_expected_idle and not (
+            self.outlook.removes or self.replacement or self.open_ended or self.on_device
+        )
 
     @property
     def is_new(self) -> bool:

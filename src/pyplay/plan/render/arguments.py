@@ -56,7 +56,7 @@ class ShownArguments:
         self._hide = hide
         self._traits = traits_of(step.action)
         self._table = builtin_table(self._traits.name)  # its `names` map each alias to the option's main name
-        self._given = step.arguments or step.shown_arguments or {}
+        self._given = step.arguments or step.shown.arguments or {}
         self._subject = self._subject_option()  # the name of the argument that the title shows
 
     def _subject_option(self) -> str:
@@ -72,7 +72,7 @@ class ShownArguments:
         """Return a short description of what the task acts on, such as `nginx (present)`."""
         if not self._subject:  # such as apt with update_cache
             return self._hide(", ".join(self._in_subject()))
-        if self._subject in SUBJECTS and not self._step.no_log_options.get(self._subject):
+        if self._subject in SUBJECTS and not self._step.shown.no_log_options.get(self._subject):
             value = _with_known_parts(self._given[self._subject])
         else:
             value = self._shown(self._subject)
@@ -102,7 +102,7 @@ class ShownArguments:
             return {}
         # A step with one of these verdicts has a title for each resource. Others have one with module and `subject()`.
         is_titled_by_resources = step.verdict in (Verdict.CHANGE, Verdict.NONE)
-        listed = step.preview
+        listed = step.outlook.preview
         if not listed and is_titled_by_resources:
             listed = step.resources
         resources = [resource for resource in listed if not resource.implied]
@@ -120,7 +120,7 @@ class ShownArguments:
                 arguments[self._hide(name)] = self._shown(name)
         keywords = {
             name: self._without_likely_secrets(name, self._hide(value), {})
-            for name, value in step.shown_keywords.items()
+            for name, value in step.shown.keywords.items()
         }
         return keywords | arguments
 
@@ -163,7 +163,7 @@ class ShownArguments:
             if is_value_shown or self._table.names.get(name, name) in shown_attributes:
                 shown.add(name)
         # An argument with an unknown value counts as shown only if the resources were previewed with present values.
-        return {name for name in shown if self._step.assumed or is_known(self._given[name])}
+        return {name for name in shown if self._step.outlook.assumed or is_known(self._given[name])}
 
     def _may_be_text(self, name: str) -> bool:
         return self._option(name).get("type") != "bool" and self._table.names.get(name) not in _FILE_OPTIONS
@@ -202,7 +202,7 @@ class ShownArguments:
         """Return the `value` of the option `name` without what may be secret. `siblings` are the options beside it."""
         if isinstance(value, bool):
             return value
-        if self._step.no_log_options.get(name, _is_named_like_secret(name, siblings)):
+        if self._step.shown.no_log_options.get(name, _is_named_like_secret(name, siblings)):
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         if is_map(value):
             return {key: self._without_likely_secrets(str(key), member, value) for key, member in value.items()}

@@ -135,10 +135,10 @@ def _step(
     step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool, is_private_file: bool
 ) -> dict[str, Any]:
     """Return the JSON object for `step`."""
-    files.recognize_keys([step.arguments, step.shown_arguments, step.shown_keywords])
+    files.recognize_keys([step.arguments, step.shown.arguments, step.shown.keywords])
     arguments = ShownArguments(step, hide, is_private_file=is_private_file)
     # The text of a file is left to its diff, which knows what to hide.
-    with_text = not (_shows_all_text(step, diff) or step.hides_diff or files.includes(file_names(step)))
+    with_text = not (_shows_all_text(step, diff) or step.keywords.hides_diff or files.includes(file_names(step)))
     describe = partial(
         _resource,
         arguments=arguments,
@@ -153,19 +153,19 @@ def _step(
         resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
     may_remove = [
         describe(resource)
-        for call in step.probes
+        for call in step.undecided.probes
         for resource in call.resources
         if resource.id.kind == "path" and resource.change is Change.REMOVE
     ]
-    preview = list(map(describe, step.preview))
+    preview = list(map(describe, step.outlook.preview))
     condition = {}
-    if step.condition:
-        condition = {"condition": HIDDEN if step.private else hide(step.condition)}
+    if step.undecided.condition:
+        condition = {"condition": HIDDEN if step.private else hide(step.undecided.condition)}
     return {
         "address": hide(step.address + step.key),
         "task": hide(step.title or step.name),
         "place": step.place,
-        **_if_set(private=step.private, item=step.is_private_item and step.item + 1),
+        **_if_set(private=step.private, item=step.keywords.is_private_item and step.item + 1),
         "module": step.action.removeprefix(HANDED_OVER_PREFIX),
         "subject": HIDDEN if step.private else arguments.subject(),
         **_if_set(role=hide(_role(step)), arguments=None if step.private else arguments.others(with_text=with_text)),
@@ -174,9 +174,9 @@ def _step(
         "settled": step.settled,
         "reason": HIDDEN if step.private and step.reason else hide(step.reason),
         **condition,
-        "decided_by": hide(step.decided_by),
+        "decided_by": hide(step.undecided.decided_by),
         "harmless": step.harmless,
-        "handler": step.handler,
+        "handler": step.keywords.handler,
         "open_ended": step.open_ended,
         "new": step.is_new,
         **_if_set(standing=step.standing, on_device=step.on_device),
@@ -191,18 +191,18 @@ def _step(
 
 def _has_hidden_digest(step: Step, hide: Callable[[Any], Any]) -> bool:
     """Whether a resource of `step` is named by the digest of a text that may not be shown."""
-    calls = (*step.calls, *step.probes)
-    resources = (*step.preview, *(resource for call in calls for resource in call.resources))
+    calls = (*step.calls, *step.undecided.probes)
+    resources = (*step.outlook.preview, *(resource for call in calls for resource in call.resources))
     if all(resource.id.without_digest == resource.id.identity for resource in resources):
         return False
-    arguments = [step.arguments, step.shown_arguments, list(step.diffs), *(call.args for call in calls)]
-    return step.hides_diff or hide(arguments) != arguments
+    arguments = [step.arguments, step.shown.arguments, list(step.diffs), *(call.args for call in calls)]
+    return step.keywords.hides_diff or hide(arguments) != arguments
 
 
 def _shows_all_text(step: Step, diff: str) -> bool:
     """Whether `diff` covers each file that `step` writes. It lacks a downloaded key, and the files of a checkout."""
     written_files = 0
-    for resource in step.preview or step.resources:
+    for resource in step.outlook.preview or step.resources:
         has_content = "content" in (resource.after or ()) or "content" in resource.unknown
         if resource.id.kind == "path" and resource.changes and has_content:
             written_files += 1
@@ -220,7 +220,7 @@ def _role(step: Step) -> str:
 def _has_uncompared_files(step: Step) -> bool:
     """Whether `step` may write files whose state the plan has not recorded. Most undecided steps have such a record."""
     traits = traits_of(step.action)
-    is_unexamined = step.verdict is Verdict.UNDECIDED and not (step.harmless or step.probes or step.calls)
+    is_unexamined = step.verdict is Verdict.UNDECIDED and not (step.harmless or step.undecided.probes or step.calls)
     return is_unexamined and (traits.whole_file or traits.edits_file)
 
 
@@ -228,12 +228,12 @@ def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
     """Return the keys that say what `step` does if the host stays as it is now. Empty ones are left out."""
     is_certain = step.settled and not step.harmless
     return _if_set(
-        expected=step.expected.value if step.expected and not is_certain else None,
-        assumed=step.assumed,
+        expected=step.outlook.expected.value if step.outlook.expected and not is_certain else None,
+        assumed=step.outlook.assumed,
         quiet=step.is_only_counted,
-        follows=step.follows and hide(step.follows),
-        removes=step.removes,
-        declaration=step.declaration and hide(step.declaration),
+        follows=step.outlook.follows and hide(step.outlook.follows),
+        removes=step.outlook.removes,
+        declaration=step.outlook.declaration and hide(step.outlook.declaration),
     )
 
 
@@ -266,7 +266,7 @@ def without_diffs(document: Any) -> Any:
 
 def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:
     """Return the diffs of `step`, without those that repeat the attributes of its resources."""
-    if not step.preview and all(resource.change is Change.READ for resource in step.resources):
+    if not step.outlook.preview and all(resource.change is Change.READ for resource in step.resources):
         return list(step.diffs)
     return [diff for diff in step.diffs if not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)]
 

@@ -36,7 +36,7 @@ def _restricted_paths(steps: Iterable[Step]) -> set[tuple[str, str]]:
     missing: set[tuple[str, str]] = set()
     created: set[tuple[str, str]] = set()
     for step in steps:
-        for resource in (*step.resources, *step.preview):
+        for resource in (*step.resources, *step.outlook.preview):
             missing.update((step.scope, need.identity) for need in resource.missing if need.kind == "path")
             if resource.id.kind == "path" and _may_restrict(step, resource):
                 restricted.add((step.scope, resource.id.identity))
@@ -46,25 +46,25 @@ def _restricted_paths(steps: Iterable[Step]) -> set[tuple[str, str]]:
 
 
 def _may_restrict(step: Step, path: Resource) -> bool:
-    args = step.arguments or step.shown_arguments or {}
+    args = step.arguments or step.shown.arguments or {}
     if args.get("recurse") and not keeps_readable(args.get("mode")):  # it also reaches the files that are yet to come
         return True
     if "mode" in path.unknown:
-        return not step.readable_files.get(path.id.identity)
+        return not step.shown.readable_files.get(path.id.identity)
     sets_mode = path.changes and "mode" in (path.after or ())
     return sets_mode and not is_open_to_others({**(path.before or {}), **(path.after or {})})
 
 
 def _writes_private_file(step: Step, restricted: Collection[tuple[str, str]]) -> bool:
-    if not step.readable_files:  # the host has not been asked, or the task has no file
+    if not step.shown.readable_files:  # the host has not been asked, or the task has no file
         traits = traits_of(step.action.removeprefix(HANDED_OVER_PREFIX))
         if traits.name:
             return traits.whole_file or traits.edits_file or traits.name == "cron"
-        args = step.arguments or step.shown_arguments or {}
+        args = step.arguments or step.shown.arguments or {}
         return ("dest" in args or "path" in args) and not step.on_device
-    if not all(step.readable_files.values()):
+    if not all(step.shown.readable_files.values()):
         return True
-    files = map(PurePosixPath, step.readable_files if restricted else ())
+    files = map(PurePosixPath, step.shown.readable_files if restricted else ())
     return any((step.scope, str(path)) in restricted for file in files for path in (file, *file.parents))
 
 

@@ -55,11 +55,11 @@ def with_secret_diffs_marked(plan: Plan, files: SecretFiles, ledger: Ledger | No
 
 def _shows_old(step: Step) -> bool:
     """Whether a plan shows old text or old attributes for `step`."""
-    return bool(step.diffs) or any(each.changes and each.before for each in (*step.resources, *step.preview))
+    return bool(step.diffs) or any(each.changes and each.before for each in (*step.resources, *step.outlook.preview))
 
 
 def _with_attributes_marked(step: Step, files: SecretFiles) -> Step:
-    if not any(map(files.secret_attributes, (*step.resources, *step.preview))):
+    if not any(map(files.secret_attributes, (*step.resources, *step.outlook.preview))):
         return step
 
     def marked(resources: Iterable[Resource]) -> tuple[Resource, ...]:
@@ -70,7 +70,7 @@ def _with_attributes_marked(step: Step, files: SecretFiles) -> Step:
     return replace(
         step,
         calls=tuple(replace(call, resources=marked(call.resources)) for call in step.calls),
-        preview=marked(step.preview),
+        outlook=replace(step.outlook, preview=marked(step.outlook.preview)),
     )
 
 
@@ -82,7 +82,7 @@ def _marked(step: Step, files: SecretFiles) -> Step:
     sources: list[str] = []
     if is_one_file:
         names = file_names(step)
-        for resource in (*step.resources, *step.preview):
+        for resource in (*step.resources, *step.outlook.preview):
             sources += (*resource.writes, *resource.reads)
     diffs = tuple({**diff, HAD_SECRET: True} if files.covers(diff, names, sources) else diff for diff in step.diffs)
     return step if diffs == step.diffs else replace(step, diffs=diffs)
@@ -90,5 +90,5 @@ def _marked(step: Step, files: SecretFiles) -> Step:
 
 def file_names(step: Step) -> list[str]:
     """Return the names of the files that `step` manages."""
-    names = [resource.id.file for resource in (*step.resources, *step.preview) if not resource.implied]
+    names = [resource.id.file for resource in (*step.resources, *step.outlook.preview) if not resource.implied]
     return names or [path_in(step.arguments or {})]

@@ -52,11 +52,11 @@ class Action(NamedTuple):
 def is_action(step: Step) -> bool:
     """Whether `step` runs something other than a handler that manages no resource, such as a command or a wait."""
     traits = traits_of(step.action)
-    if step.handler or traits.name == "tempfile":
+    if step.keywords.handler or traits.name == "tempfile":
         return False
     if step.verdict not in (Verdict.UNDECIDED, Verdict.NONE) or step.settled:
         return step.verdict is Verdict.ACTION
-    is_undescribed = traits.is_third_party and not (step.managed or step.preview)
+    is_undescribed = traits.is_third_party and not (step.managed or step.outlook.preview)
     return traits.runs_command or traits.waits or is_undescribed or restarts(step.arguments or {})
 
 
@@ -91,7 +91,7 @@ class AppliedActions:
         return list(actions.values())
 
     def _action_of(self, step: Step) -> Action:
-        arguments = step.arguments or step.shown_arguments or {}
+        arguments = step.arguments or step.shown.arguments or {}
         return Action(
             address=self.address_of(step.address),
             name=self._mask(step.name),

@@ -74,7 +74,7 @@ class IntentCloser:
         for scope in scopes:
             for intent in read(self._ledger, self._ledger.document(INTENT, scope)):
                 step = self._step_of(intent)
-                if step and step.detached and not step.cut_off:
+                if step and step.ending.detached and not step.ending.cut_off:
                     yield intent.entry.key, intent.entry.claims[0]
 
     def _step_of(self, intent: ChangeRecord) -> Step | None:
@@ -90,9 +90,9 @@ class IntentCloser:
                 continue
             if step is None:  # its item has not ended since the last write
                 yield intent
-            elif step.cut_off:  # the change may be half made
+            elif step.ending.cut_off:  # the change may be half made
                 yield replace(intent, entry=replace(entry, tainted=True))
-            elif step.detached and not any(call.failed for call in step.calls):  # a job is making the change
+            elif step.ending.detached and not any(call.failed for call in step.calls):  # a job is making the change
                 yield replace(intent, entry=replace(entry, pending=True))
 
     def _is_obsolete(self, intent: ChangeRecord, step: Step | None) -> bool:
@@ -103,7 +103,7 @@ class IntentCloser:
         was_unanswered = entry.tainted
         if entry.key in self.finished_jobs and (awaits_job or step):
             return True  # `async_status` has reported the job's change
-        has_answer = awaits_job or (step is not None and not step.cut_off)
+        has_answer = awaits_job or (step is not None and not step.ending.cut_off)
         if has_answer:
             return False
         if not was_unanswered and _item_of(intent) in self.unstarted:

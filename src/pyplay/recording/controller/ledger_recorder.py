@@ -237,7 +237,7 @@ class LedgerRecorder(MachineTracker):
             self._note_unstarted(result.host, result.task_id, last_position + 1)
         if notes.disconnected:
             self._intents.disconnected.add(result.host)
-        if any(step.detached for step in steps):  # `poll: 0`
+        if any(step.ending.detached for step in steps):  # `poll: 0`
             self.awaited.update(self._intents.left_to_jobs(notes.intent_scopes))  # for a later `async_status`
 
     def _note_unstarted(self, host: str, task_id: int, position: int) -> None:

@@ -26,7 +26,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.keywords import RESULT_READERS
 from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.ledger.resources.bounds import cost_of_keeping
-from pyplay.plan.model.steps import CONTROLLER, Call, Step, Verdict
+from pyplay.plan.model.steps import CONTROLLER, Call, Ending, Step, TaskKeywords, Verdict
 from pyplay.plan.model.values import to_stored
 from pyplay.plan.snapshot.replay_keys import ReplayKey
 from pyplay.recording.worker.attachments import Attachments
@@ -207,8 +207,7 @@ class ItemRecorder:
         return Step(
             arguments=to_stored(item.arguments),
             route=self.claimant.route,
-            cut_off=self._is_unanswered,
-            detached=self.detached,
+            ending=Ending(tainted=self.tainted, cut_off=self._is_unanswered, detached=self.detached),
             unexpected_facts=tuple(sorted(item.unexpected_facts)),
             address=task.address,
             key=key,
@@ -219,12 +218,13 @@ class ItemRecorder:
             scope="" if machine == item.host else machine,
             verdict=verdict,
             private=item.outcome.private,
-            is_private_item=item.outcome.private and bool(item.item_vars),
-            hides_diff=task.diff not in (None, True),
-            once=task.run_once not in (None, False),
-            handler=task.kind is TaskKind.HANDLER,
+            keywords=TaskKeywords(
+                is_private_item=item.outcome.private and bool(item.item_vars),
+                hides_diff=task.diff not in (None, True),
+                once=task.run_once not in (None, False),
+                handler=task.kind is TaskKind.HANDLER,
+            ),
             lifecycle=dict(self.rules),
-            tainted=self.tainted,
             **fields,
         )
 

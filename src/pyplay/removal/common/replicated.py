@@ -89,7 +89,7 @@ class Replicas:
         declaring: defaultdict[ResourceId, dict[Key, str]] = defaultdict(dict)
         for host, host_plan in planned_hosts(self._plan) if self._plan else ():
             for step in host_plan.steps:
-                for resource in (*step.resources, *step.preview):
+                for resource in (*step.resources, *step.outlook.preview):
                     if resource.change is not Change.READ and resource.after is not None:
                         declaring[resource.id][key_of(host, step, resource)] = _place(host, step.scope)
         ending = {removal.key: removal.claims for removal in self._removals}

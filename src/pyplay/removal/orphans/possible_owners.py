@@ -161,7 +161,7 @@ class PossibleOwners:
             subject = _subject_in(step.arguments or {})
             if subject:
                 owners.by_ending["/" + subject.lstrip("/")].add(owner)
-            if (claim.handler and step.handler) or self._may_be_renamed(task, claim, record):
+            if (claim.handler and step.keywords.handler) or self._may_be_renamed(task, claim, record):
                 # A looser match: `key` for `/etc/key`, `nginx` for `nginx=1.24`. An empty word fits every resource.
                 basename = subject.rpartition("/")[2]
                 word, _, _version = basename.partition("=")
@@ -188,7 +188,7 @@ class PossibleOwners:
             return True
         # The handler of a service is matched by the service's name.
         is_for_service = traits_of(step.action).named_by[:1] == ("service",)
-        return claim.handler and step.handler and step.action == claim.action and not is_for_service
+        return claim.handler and step.keywords.handler and step.action == claim.action and not is_for_service
 
     def _may_be_renamed(self, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> bool:
         """Whether `task` may be the task of `claim` under a new address. One that existed beside it is not."""
@@ -206,7 +206,7 @@ class PossibleOwners:
             return True
         # A task that had claims of its own by the time of `claim` has existed beside the claim's task.
         had_claims = self._first_runs.get((claim.host, new_address), FUTURE_RUN) <= claim.run
-        return not had_claims and not task.step.handler
+        return not had_claims and not task.step.keywords.handler
 
 
 class _Index:

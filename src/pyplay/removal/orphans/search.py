@@ -133,7 +133,7 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
     all_steps = (step for _, host in planned_hosts(plan) for step in host.steps)
     steps = [step for step in all_steps if not traits_of(step.action).name]  # only built-in modules have a name there
     probed = (step for step in steps if step.verdict in (Verdict.NONE, Verdict.ACTION))
-    untracked = {step.action for step in probed if not (step.harmless or step.handler)}
+    untracked = {step.action for step in probed if not (step.harmless or step.keywords.handler)}
     untracked -= {step.action for step in steps if any(step.resources)}
     if names := sorted({action.removeprefix(HANDED_OVER_PREFIX) for action in untracked}):
         yield (

@@ -158,7 +158,8 @@ class Applier(Observer):
         if not steps or task.until or task.retries or self.unplanned.may_deviate(task, host):
             return False
         return all(
-            step.settled and step.verdict is Verdict.NONE and step.managed and not step.handler for step in steps
+            step.settled and step.verdict is Verdict.NONE and step.managed and not step.keywords.handler
+            for step in steps
         )
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
@@ -304,7 +305,7 @@ class Applier(Observer):
         """Whether `step` has changed a resource, or may have run an action that the last apply did not."""
         if any(resource.changes for resource in step.resources):
             return True
-        has_failed = step.verdict is Verdict.FAILURE and not (step.inert or result.halts)
+        has_failed = step.verdict is Verdict.FAILURE and not (step.ending.inert or result.halts)
         if not (has_failed or (step.verdict is Verdict.ACTION and result.changed and not result.check_mode)):
             return False
         planned = self._approvals.own_steps(result.host, step.address, step.item)
@@ -406,7 +407,7 @@ class Applier(Observer):
 
     def has_missed_changes(self, host: str, *, of_handlers: bool = True) -> bool:
         """Whether the plan has a change for `host` that the apply has not made."""
-        missed = (step for step in self.not_applied(host) if of_handlers or not step.handler)
+        missed = (step for step in self.not_applied(host) if of_handlers or not step.keywords.handler)
         return any(step.verdict is Verdict.CHANGE for step in missed)
 
     def cut_off(self, host: str) -> list[Step]:
@@ -468,7 +469,7 @@ def _only_reads(task: Task) -> bool:
 
 def _may_have_acted(task: Task, result: TaskResult) -> bool:
     """Whether `task` may have changed its host. A failure, or a `changed_when`, may hide a change."""
-    if not result.in_doubt and all(step.inert for step in steps_of(result)):
+    if not result.in_doubt and all(step.ending.inert for step in steps_of(result)):
         return False
     if any(step.verdict is Verdict.ACTION for step in steps_of(result)):
         return True
@@ -540,7 +541,7 @@ def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[R
     for step in steps:
         if step.verdict is Verdict.NONE and not step.settled:  # it is listed with "may change"
             shown.update(each.id for each in step.resources if each.after is None or each.id not in removed)
-        shown.update(resource.id for resource in step.preview if resource.changes)
+        shown.update(resource.id for resource in step.outlook.preview if resource.changes)
         shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
         shown.update(resource.id for resource in step.resources if "content" in resource.unknown)
     return shown
@@ -548,4 +549,4 @@ def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[R
 
 def _is_announced(step: Step) -> bool:
     """Whether the plan has said that the action of `step` runs, or that it changes nothing whatever it reports."""
-    return step.harmless or step.verdict is Verdict.READ or step.expected is Expectation.RUNS
+    return step.harmless or step.verdict is Verdict.READ or step.outlook.expected is Expectation.RUNS

@@ -65,7 +65,7 @@ class BatchPrune(ForwardingObserver):
             return False
         post_tasks = Section(batch.play.post_tasks)
         missed = (step for step in self._applier.not_applied(host) if step.verdict is Verdict.CHANGE)
-        return all(step.handler or step.address in post_tasks for step in missed)
+        return all(step.keywords.handler or step.address in post_tasks for step in missed)
 
     def _prune(self, batch: Batch, planned: Sequence[Removal]) -> None:
         remover, recording, progress = self._remover, self._recording, self._progress

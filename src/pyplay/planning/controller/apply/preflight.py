@@ -207,7 +207,7 @@ class FirstCheck:
 
 
 def _is_probed(step: Step) -> bool:
-    return bool(step.calls or step.probes or step.transfer or step.guessed or step.follows_other_hosts)
+    return bool(step.calls or step.undecided.probes or step.transfer or step.guessed or step.follows_other_hosts)
 
 
 def _stop_after_facts(iterator: PlayIterator, stop: Task, hosts: Sequence[str]) -> None:

@@ -186,7 +186,7 @@ def _after_other_hosts(step: Step, *, is_used: bool) -> Step:
     if step.verdict is Verdict.FAILURE:
         return step
     is_used_read = is_used and step.answer is not None
-    is_change = step.counts_as_work and (step.calls or step.probes)
+    is_change = step.counts_as_work and (step.calls or step.undecided.probes)
     if is_used_read or is_change or traits_of(step.action).is_third_party:
         return replace(step, follows_other_hosts=True)
     return step
@@ -206,5 +206,5 @@ def _mark_unsettled(step: Step) -> Step:
         return step
     # A step that was certain to do nothing is still expected to, so the plan's text need not list it.
     had_nothing_to_do = step.settled and step.verdict is Verdict.NONE
-    expected = Expectation.UNCHANGED if had_nothing_to_do else step.expected
-    return replace(step, settled=False, reason="the order in which the hosts reach this task", expected=expected)
+    outlook = replace(step.outlook, expected=Expectation.UNCHANGED) if had_nothing_to_do else step.outlook
+    return replace(step, settled=False, reason="the order in which the hosts reach this task", outlook=outlook)

@@ -75,6 +75,6 @@ class PlannedRollouts:
 
 def _is_restart(step: Step) -> bool:
     """Whether `step` restarts a service or a machine. A handler that is an action, such as a command, counts too."""
-    if step.handler and step.verdict in (Verdict.ACTION, Verdict.UNDECIDED):
+    if step.keywords.handler and step.verdict in (Verdict.ACTION, Verdict.UNDECIDED):
         return True
-    return restarts(step.arguments or step.shown_arguments or {}) or traits_of(step.action).name == "reboot"
+    return restarts(step.arguments or step.shown.arguments or {}) or traits_of(step.action).name == "reboot"

@@ -22,7 +22,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
-from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Step, Verdict
+from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Outlook, Step, Verdict
 from pyplay.planning.controller.predict.planned_rollouts import PlannedRollouts
 from pyplay.recording.worker.attachments import steps_of
 from pyplay.run.resume.journal import names_set_by
@@ -147,7 +147,7 @@ class Planner(Observer):
         verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
         step = _step(task, verdict, uncertainty.reason, harmless=bool(meta))
         if uncertainty.expected is False:
-            step = replace(step, expected=Expectation.SKIPPED)
+            step = replace(step, outlook=Outlook(expected=Expectation.SKIPPED))
         self._builder.add(host, step)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
@@ -251,12 +251,13 @@ def _with_titles(step: Step, titles: Mapping[str, str]) -> Step:
     if "{" in reason:
         for name, title in titles.items():
             reason = reason.replace(f"'{name}'", f"'{title}'")
-    return replace(step, title=titles.get(step.name, ""), reason=reason, follows=titles.get(step.follows, step.follows))
+    outlook = replace(step.outlook, follows=titles.get(step.outlook.follows, step.outlook.follows))
+    return replace(step, title=titles.get(step.name, ""), reason=reason, outlook=outlook)
 
 
 def _expects_include(result: TaskResult) -> bool | None:
     """Whether an undecided include is expected to run. Its loop items share one answer, so None if they differ."""
-    expectations = [step.expected for step in steps_of(result)]
+    expectations = [step.outlook.expected for step in steps_of(result)]
     if all(each is Expectation.RUNS for each in expectations):
         return True
     # An item that is certain to run has no step.
@@ -273,7 +274,7 @@ def _uncertainty_of(result: TaskResult) -> Uncertainty | None:
     for step in steps_of(result):
         if step.is_uncertain:
             contingent = step.verdict is Verdict.CONTINGENT
-            return Uncertainty(step.reason, step.decided_by, contingent, step.condition)
+            return Uncertainty(step.reason, step.undecided.decided_by, contingent, step.undecided.condition)
     return None
 
 

@@ -130,7 +130,7 @@ class StandingSteps:
             return True
         if guard.follows_change:
             return False
-        is_expected_to_run = step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS
+        is_expected_to_run = step.verdict is Verdict.ACTION or step.outlook.expected is Expectation.RUNS
         return not is_expected_to_run or self._applied.was_repeated(host, step)
 
     def _is_as_before(self, name: str, step: Step) -> bool:
@@ -141,9 +141,9 @@ class StandingSteps:
             is_in_order = position > host.position  # of two commands that write one file, the later one counts
             host.position = max(host.position, position)
             return is_in_order
-        if step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS:
+        if step.verdict is Verdict.ACTION or step.outlook.expected is Expectation.RUNS:
             return False
-        if step.expected is None and host.has_new_step:  # that may change what a command tells its condition
+        if step.outlook.expected is None and host.has_new_step:  # that may change what a command tells its condition
             return False
         return self._applied.was_skipped(name, step)
 

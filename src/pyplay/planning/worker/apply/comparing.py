@@ -301,7 +301,7 @@ class ComparisonRun:
         matching: list[Step] = []  # of those that the work of other hosts may affect later
         for observation in observations:
             resource_id = observation.resource.id
-            if observation.step.probes and observation.call.binding != machine_identity.get("binding"):
+            if observation.step.undecided.probes and observation.call.binding != machine_identity.get("binding"):
                 continue  # the plan has probed another machine: a task has yet to set the address
             if resource_id in read_by_name and not observation.resource.endpoint:
                 current = read_by_name[resource_id]
@@ -385,7 +385,7 @@ class ComparisonRun:
             return []
         with suppress(LookupError, TypeError, ValueError, *_CANNOT_PROBE):
             path = resource.writes[0]
-            is_public = all(step.readable_files.values()) and await is_world_readable(remote, path)
+            is_public = all(step.shown.readable_files.values()) and await is_world_readable(remote, path)
             if not (is_public or self._run.context.options.diff):
                 return []
             result = await remote.module("ansible.builtin.slurp", {"src": path})
@@ -396,5 +396,5 @@ class ComparisonRun:
 
 def _mismatch_of(step: Step, lines: Sequence[str]) -> Mismatch:
     """Return a mismatch in `step`. A delegated `run_once` task is named, because it concerns all hosts of its play."""
-    shared_task = step.address if step.once and step.scope else ""
+    shared_task = step.address if step.keywords.once and step.scope else ""
     return Mismatch(tuple(lines), shared_task)

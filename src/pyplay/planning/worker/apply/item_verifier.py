@@ -34,7 +34,7 @@ from pyplay.plan.model import traits
 from pyplay.plan.model.read_only_tasks import is_declared
 from pyplay.plan.model.removals import RemovalAnswer, Status
 from pyplay.plan.model.replacements import CREATE_FIRST, SPREAD_FROM
-from pyplay.plan.model.steps import Expectation, HostStatus, Step, Verdict
+from pyplay.plan.model.steps import Ending, Expectation, HostStatus, Step, Verdict
 from pyplay.plan.model.traits import TEMPORARY_PATH
 from pyplay.plan.model.values import Pending, differences, to_stored
 from pyplay.planning.worker.apply.applied_calls import AppliedCalls
@@ -119,13 +119,15 @@ class AppliedItem:
         # The ledger has already recorded this step, so a minimal step is enough. Drift needs a command's `creates`.
         is_recorded = self._calls.is_in_ledger and not traits_of(self._item.task.resolved_action).runs_command
         if is_recorded and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
-            return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
+            return (
+                Step(address=self._item.task.address, scope=self._recorder.claimant.machine, ending=Ending(inert=True)),
+            )
         steps = self._recorder.steps()
         planned = self._calls.step
         if self._transfer is not None and self._transfer.changes:
             steps = tuple(replace(step, transfer=self._transfer) for step in steps)
         if not self._may_have_acted:
-            steps = tuple(replace(step, inert=True) for step in steps)
+            steps = tuple(replace(step, ending=replace(step.ending, inert=True)) for step in steps)
         elif planned is not None and planned.verdict is Verdict.ACTION and not self._item.task.changed_when:
             # `uri`, for example, reports no change although it has sent its request.
             steps = tuple(
@@ -147,7 +149,7 @@ class AppliedItem:
         item = self._item
         step = self._compared_step
         action_traits = traits_of(item.task.resolved_action)
-        is_planned_as_no_change = step is not None and step.harmless and step.expected is Expectation.UNCHANGED
+        is_planned_as_no_change = step is not None and step.harmless and step.outlook.expected is Expectation.UNCHANGED
         if is_planned_as_no_change or (step is not None and step.verdict is Verdict.READ):
             return True  # the plan itself was allowed to run it
         if self._device.has_failed_probe:  # so the real call to the network device was never made
@@ -243,7 +245,7 @@ class AppliedItem:
         if step.answer is not None:
             return await self._repeat_failure(call, to_stored(step.answer))
         changes_nothing = step.verdict is Verdict.NONE
-        starts_job = step.detached  # with `poll: 0`; the plan cannot supply the job's id
+        starts_job = step.ending.detached  # with `poll: 0`; the plan cannot supply the job's id
         if self._apply_options.no_refresh and changes_nothing and step.settled and not starts_job:
             # The plan is certain that there is nothing to do, and `--no-refresh` says not to look again.
             return self._answer_from_plan(step)
@@ -394,7 +396,7 @@ class AppliedItem:
         if step.address != self._item.task.address or "[]" in step.address:
             # The item of an outer loop has another key than in the plan, or none. So this may be a later pass.
             step = next((each for each in matching if not each.settled), step)
-        if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
+        if step.keywords.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         is_strict = self._apply_options.strict
         self._calls.may_be_changed_by_playbook = not is_strict and self._approvals.may_be_caused_by_playbook(

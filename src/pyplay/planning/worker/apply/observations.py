@@ -88,7 +88,7 @@ def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation
     for step in host.steps:
         if step.verdict is Verdict.FAILURE or (no_refresh and step.settled and step.verdict is Verdict.NONE):
             continue
-        for call in (*step.calls, *step.probes):
+        for call in (*step.calls, *step.undecided.probes):
             yield from (Observation(step, call, each) for each in call.resources if _is_comparable(step, each))
 
 

@@ -81,7 +81,7 @@ class RemovalCheck:
             self._listed[host] = {
                 key_of(host, step, resource)
                 for step in self._approvals.host(host).steps
-                for resource in filter(destruction_of, (*step.resources, *step.preview))
+                for resource in filter(destruction_of, (*step.resources, *step.outlook.preview))
             }
         return self._listed[host]
 

@@ -32,7 +32,7 @@ from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.conditions import any_of, truth_of
 from pyplay.plan.model.forecast import OPAQUE, UNSEEN
 from pyplay.plan.model.read_only_tasks import is_declared, suggested_declaration
-from pyplay.plan.model.steps import WHOLE_TASK, Expectation, Step, Verdict
+from pyplay.plan.model.steps import WHOLE_TASK, Expectation, Outlook, Step, Verdict
 from pyplay.plan.model.traits import restarts
 from pyplay.planning.worker.predict.forecast_log import unlisted_files_of
 from pyplay.planning.worker.predict.predicted_results import facts_changed_by
@@ -72,7 +72,7 @@ class ExpectedItem:
         assumptions = Assumptions()
         self._outcomes = await self._reevaluation.outcomes(assumptions)
         shown = self._outcomes
-        step = replace(self._step, expected=self._expectation())
+        step = replace(self._step, outlook=Outlook(expected=self._expectation()))
         may_change = not (step.is_expected_idle or step.harmless)
         if may_change and Flaw.OUTDATED in assumptions.refused:
             # The item reads a value that an earlier task is expected to change. The expectation was made without that
@@ -81,7 +81,7 @@ class ExpectedItem:
             with_outdated = await self._reevaluation.outcomes(assumptions)
             if with_outdated and any(each.preview.changes is not False for each in with_outdated):
                 shown = with_outdated
-        if step.expected is Expectation.RUNS:
+        if step.outlook.expected is Expectation.RUNS:
             self._add_to_forecast()  # after all previews, which would take the item's own change for an earlier one
         # A preview is shown only if it tells more than the step's own calls. `revised` has the resources to which the
         # item will do something else than its probe has reported, because earlier items change them first.
@@ -89,13 +89,14 @@ class ExpectedItem:
             step = _with_previews(step, [each.preview for each in shown or ()])
         if shown is None and self._task.args.get("state") == "absent":  # the plan shows no arguments that say so
             step = replace(step, reason=f"{step.reason}; the task removes every item in its loop at apply time")
-        return replace(
-            step,
+        outlook = replace(
+            step.outlook,
             assumed=assumptions.is_used,
             follows=self._followed_task(cause) if step.is_expected_idle else "",
             removes=step.is_uncertain and (step.may_write or not step.harmless) and self._may_remove(step),
             declaration=self._declaration(step),
         )
+        return replace(step, outlook=outlook)
 
     def _expectation(self) -> Expectation | None:
         """Return what the step's items are expected to do as a whole, or None if that is unknown or one fails."""
@@ -126,7 +127,7 @@ class ExpectedItem:
         candidates = (
             cause,
             forecast.task_with_mark(OPAQUE),  # it may change anything
-            self._step.decided_by,  # the step needs its result
+            self._step.undecided.decided_by,  # the step needs its result
             forecast.first,  # the first that may change something
             forecast.task_with_mark(UNSEEN),  # it counts as no change, but the plan has not run it
         )
@@ -135,11 +136,11 @@ class ExpectedItem:
 
     def _may_remove(self, step: Step) -> bool:
         """Whether the step may remove something. Such a step is listed even if it is expected to do nothing."""
-        probed = [resource for call in step.probes for resource in call.resources]
+        probed = [resource for call in step.undecided.probes for resource in call.resources]
         args = self._item.arguments or self._task.args
         if unknown_in((args.get("state"), args.get("force"))) is not None or is_template(args.get("state")):
             return True
-        return may_destroy(args) or any(each.change is Change.REMOVE for each in (*step.preview, *probed))
+        return may_destroy(args) or any(each.change is Change.REMOVE for each in (*step.outlook.preview, *probed))
 
     def _declaration(self, step: Step) -> str:
         """Return the line of the setting `read_only_tasks` to suggest, if running the task would tell the plan more."""
@@ -199,7 +200,7 @@ def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:
         resources = tuple(each for each in resources if each.changes)
     diffs = tuple(each for preview in previews for each in preview.diffs)
     # Without a new diff the old one stays, since an apply shows from it how a file was edited after the plan.
-    return replace(step, preview=resources, diffs=diffs or step.diffs)
+    return replace(step, outlook=replace(step.outlook, preview=resources), diffs=diffs or step.diffs)
 
 
 class Reach(NamedTuple):

@@ -238,7 +238,7 @@ class Effects:
             self.journal.add(unlisted_files_of(self.machine), Effect(task=step.name, paths=tuple(paths)))
 
     def _listed_paths(self, step: Step, args: ModuleOptions) -> tuple[str, ...]:
-        resources = [each for each in (*step.resources, *step.preview) if each.change is not Change.READ]
+        resources = [each for each in (*step.resources, *step.outlook.preview) if each.change is not Change.READ]
         changing = [each for each in resources if each.changes] or resources
         if written := tuple(path for each in changing for path in each.writes):
             return written

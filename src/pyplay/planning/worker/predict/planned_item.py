@@ -216,14 +216,16 @@ class PlannedItem:
         context = self._item.context
         action = traits_of(task.resolved_action)
         is_about_caches = only_refreshes(step.resources) or only_changes_caches(step.calls)
-        if step.handler or is_about_caches or leaves_nothing(task, args, context.settings):
+        if step.keywords.handler or is_about_caches or leaves_nothing(task, args, context.settings):
             return False
         # A third-party module may declare what it can undo. Otherwise the step is reversible if it manages a path.
         if action.is_third_party and contacts_host(task):
             with suppress(AuthorError):
                 remote = cast("TaskRemote", context.remote(self._recorder.probe_request()))
                 if declaration := remote.declaration(task.resolved_action):
-                    changes = [each for each in step.preview or step.managed if each.changes and not each.implied]
+                    changes = [
+                        each for each in step.outlook.preview or step.managed if each.changes and not each.implied
+                    ]
                     return not declaration.can_undo(args, changes, context.settings.watched_directories)
             return not any(each.id.kind == "path" for each in step.managed)
         return step.verdict is Verdict.ACTION or action.runs_command or traits.restarts(args)

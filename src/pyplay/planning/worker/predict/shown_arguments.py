@@ -30,19 +30,19 @@ if TYPE_CHECKING:
 
 
 def with_shown_arguments(step: Step, item: ItemRun) -> Step:
-    """Return the finished `step` of `item` with its `shown_arguments`, `shown_keywords` and `no_log_options`."""
+    """Return the finished `step` of `item` with what a plan shows of its arguments and keywords."""
     if step.private or step.is_idle:
         return step
-    task = item.task
+    task, shown = item.task, step.shown
     if step.is_uncertain and step.arguments is None:
-        step = replace(step, shown_arguments={str(name): _shown(item, raw) for name, raw in task.args.items()})
+        shown = replace(shown, arguments={str(name): _shown(item, raw) for name, raw in task.args.items()})
     if step.verdict in (Verdict.ACTION, Verdict.UNDECIDED) and (keywords := _shown_keywords(item)):
-        step = replace(step, shown_keywords=keywords)
+        shown = replace(shown, keywords=keywords)
     if traits_of(task.resolved_action).is_third_party:
         with suppress(AuthorError, OSError):
             module = item.context.names.find(task.action, roles=task.role_paths, collections=task.collections)
-            step = replace(step, no_log_options=no_log_options(inputs.read_bytes(module.place)))
-    return step
+            shown = replace(shown, no_log_options=no_log_options(inputs.read_bytes(module.place)))
+    return replace(step, shown=shown)
 
 
 def _shown_keywords(item: ItemRun) -> dict[str, Any]:

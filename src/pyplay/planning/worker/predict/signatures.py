@@ -92,16 +92,16 @@ def _may_be_standing(item: ItemRun, step: Step) -> bool:
     action = traits_of(task.resolved_action)
     if step.verdict not in (Verdict.ACTION, Verdict.UNDECIDED):
         return False
-    if step.removes or may_destroy(args) or step.replacement or task.lifecycle:
+    if step.outlook.removes or may_destroy(args) or step.replacement or task.lifecycle:
         return False
-    if step.diffs or step.transfer or any(each.changes for each in (*step.resources, *step.preview)):
+    if step.diffs or step.transfer or any(each.changes for each in (*step.resources, *step.outlook.preview)):
         return False
     if step.open_ended or step.on_device:  # nothing checks what it does
         return False
     if item.context.names.action_plugin(task) or (action.local_file and action.name != "script"):
         return False  # it reads files on the controller, and a plan without a preview does not know which
     if action.runs_command:
-        is_expected_to_run = step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS
+        is_expected_to_run = step.verdict is Verdict.ACTION or step.outlook.expected is Expectation.RUNS
         return traits.always_runs(task, args) or not is_expected_to_run  # otherwise the file in `creates` is missing
     has_found_work = action.is_third_party and any(call.changed for call in step.calls)
     # `fence` is true of actions that run alone, such as `reboot`.

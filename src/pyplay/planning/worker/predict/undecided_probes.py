@@ -87,12 +87,12 @@ async def _probed(step: Step, probe: ItemProbe) -> Step:
     item.context.quota_of(item.host).keep(sum(cost_of_keeping(each.resources) for each in probes))
     # The apply needs the route to look at the same files again.
     claimant.take_route(*await call.remote.route())
-    return replace(step, probes=probes, route=claimant.route)
+    return replace(step, undecided=replace(step.undecided, probes=probes), route=claimant.route)
 
 
 async def with_readable_files(step: Step, probe: ItemProbe) -> Step:
     """Return `step` with its `readable_files`. If no probe has told them, and its arguments have text, ask the host."""
-    args = step.arguments or step.shown_arguments or {}
+    args = step.arguments or step.shown.arguments or {}
     path = path_in(args)
     has_text = path.startswith("/") and not is_template(path) and not TEXT_OPTIONS.isdisjoint(args)
     files = probe.readable_files
@@ -102,7 +102,7 @@ async def with_readable_files(step: Step, probe: ItemProbe) -> Step:
             may_create = traits_of(step.action).whole_file or read_boolean(args.get("create")) is True
             stays_public = keeps_readable(args.get("mode"))
             files = {path: stays_public and await is_world_readable(remote, path, may_create=may_create)}
-    return replace(step, readable_files=files) if files else step
+    return replace(step, shown=replace(step.shown, readable_files=files)) if files else step
 
 
 def extra_call(

@@ -22,7 +22,7 @@ from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.plan.model import traits
 from pyplay.plan.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
 from pyplay.plan.model.read_only_tasks import is_declared
-from pyplay.plan.model.steps import CONTROLLER, Step, Verdict
+from pyplay.plan.model.steps import CONTROLLER, Step, Undecided, Verdict
 from pyplay.plan.model.values import to_stored
 from pyplay.planning.worker.predict.predicted_results import PREDICTED_RESULT_KEY, altered_facts
 from pyplay.recording.worker.item_recorder import contacts_host
@@ -110,10 +110,8 @@ def undecided_step(
     if lifecycle is not None:
         fields["replacement"] = lifecycle.undecided_replacement()
     verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
-    fields["condition"] = uncertainty.condition
-    return draft.new_step(
-        verdict, settled=False, reason=uncertainty.reason, decided_by=uncertainty.decided_by, **fields
-    )
+    undecided = Undecided(condition=uncertainty.condition, decided_by=uncertainty.decided_by)
+    return draft.new_step(verdict, settled=False, reason=uncertainty.reason, undecided=undecided, **fields)
 
 
 def _only_reads_device(task: Task, args: ModuleOptions) -> bool:
