@@ -334,7 +334,7 @@ def test_rules_that_make_no_sense(module: RunModule, options: dict[str, Any]) ->
 def test_how_often_lists_are_fetched(
     private_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: dict[str, Any], attempts: int
 ) -> None:
-    (tmp_path / "apt-get").write_text(f"#!/bin/sh\necho >> {tmp_path}/log\nexit 100\n")
+    (tmp_path / "apt-get").write_text(f"#!/bin/sh\necho >> {tmp_path}/log\necho E: Failed to fetch\nexit 100\n")
     (tmp_path / "apt-get").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     sources = tmp_path / "etc/apt/sources.list.d"

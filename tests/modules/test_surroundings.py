@@ -69,7 +69,7 @@ def test_a_checkers_edits_are_installed(module: RunModule, tmp_path: Path, comma
 
 
 def test_a_checker_sees_the_final_mode(module: RunModule, tmp_path: Path) -> None:
-    command = """sh -c 'test -n "$(find %s -perm 440)"'"""
+    command = """sh -c 'test -n "$(find "%s" -perm 440)"'"""
     assert not module("copy", content="new", dest=tmp_path / "f", mode="0440", validate=command).get("failed")
 
 

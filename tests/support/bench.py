@@ -118,6 +118,9 @@ class Bench:
         self.play = Play(id=1, path=f"{self.basedir}/site.yml", basedir=self.basedir, origin=Origin("site.yml", 1, 1))
         self.base: dict[str, Any] = {"ansible_connection": "local", "inventory_hostname": "h1"}
 
+    def notice_changed_files(self) -> None:
+        """A bench has no variable files."""
+
     def templar(self, host: str, play: Play, task: Task | None) -> Templar:
         own = self.hosts.setdefault(host, {})
         values = ChainMap(dict(task.vars if task else {}), own, self.variables, self.base)  # live, as the real ones are
