@@ -265,7 +265,6 @@ def test_the_controllers_modules_use_it() -> None:
     [
         ((3, 11), "", False),
         ((3, 15), "0", False),
-        ((3, 11), "patterns,late_modules", False),
         ((3, 11), "patterns,dataclass", True),
         ((3, 11), "all", True),
         ((3, 11), "1", True),

@@ -28,6 +28,7 @@ NEAREST = tuple(
         "removal",
         "lifecycle",
         "recording",
+        "run",
         "inspection",
         "calls",
         "plan",

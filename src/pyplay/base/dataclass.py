@@ -35,13 +35,11 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 NEWEST_TESTED_PYTHON = (3, 15)
-_RETIRED_SWITCHES = frozenset({"", "0", "late_modules", "patterns", "plain_annotations", "ssh_library"})
-"""Words that `PYPLAY_PLAIN_START` accepts, and that do not ask for the standard decorator."""
 
 
 def uses_standard(python: tuple[int, int], plain_start: str) -> bool:
     """Whether to use the standard decorator, given the Python version and the value of `PYPLAY_PLAIN_START`."""
-    return python > NEWEST_TESTED_PYTHON or not _RETIRED_SWITCHES.issuperset(plain_start.split(","))
+    return python > NEWEST_TESTED_PYTHON or plain_start not in ("", "0")
 
 
 if TYPE_CHECKING or uses_standard(sys.version_info[:2], os.environ.get("PYPLAY_PLAIN_START", "")):

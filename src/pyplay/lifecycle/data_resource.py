@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.calls.examine import Finding
 from pyplay.language.playbook.action_table import DATA
+from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.plan.model.values import to_stored
@@ -45,7 +46,7 @@ def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool,
         raise ActionRefused(f"the loop items of {DATA} need names: set loop_control.label, and remove no_log")
     # The resource is named after its task. Other playbooks and hosts that use the machine must get other names.
     name = address + key
-    if not address.startswith(f"{stack} > "):
+    if not Address(address).is_inside(stack):
         name = f"{stack}: {name}"
     if machine != recorder.item.host:
         name = f"{name} for {recorder.item.host}"

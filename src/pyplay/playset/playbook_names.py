@@ -2,7 +2,12 @@
 
 The result is approximate. If the name of an included file is a template, every candidate counts. All variables and
 templates of a role count, whether or not its tasks use them.
+
+A playset's controller serves many applications. So it imports none of their plugins, and renders none of their
+templates, which could call a lookup.
 """
+
+# ruff: noqa: ARG002  # the parameters of a protocol
 
 from __future__ import annotations
 
@@ -17,15 +22,18 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import RESERVED
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
+from pyplay.language.collections.finder import Collections
+from pyplay.language.playbook.loader import PlaybookLoader
 from pyplay.language.playbook.mentions import Mentions
 from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.playset.definition.selector import as_list
-from pyplay.playset.playbook_files import playbook_files
-from pyplay.run.reachable import files_like
+from pyplay.run.reachable import Reachable, files_like
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+    from pyplay.base.diagnostics.model import Diagnostic, Origin
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.playset.search_paths import SearchPaths
 
 _JINJA = TemplateEnvironment(Settings(jinja2_extensions=("jinja2.ext.do", "jinja2.ext.loopcontrols"))).jinja
@@ -162,3 +170,84 @@ def _files(paths: Iterable[Path]) -> Iterator[Path]:
     """Yield the files among `paths`, and those below the directories among them."""
     for path in paths:
         yield from filter(Path.is_file, sorted(path.rglob("*")) if path.is_dir() else [path])
+
+
+def playbook_files(playbook: Path, paths: SearchPaths) -> tuple[list[Path], list[Path]]:
+    """Return the files with the plays and tasks of `playbook`, and the directories of its roles.
+
+    What cannot be loaded is left out; the run reports it.
+    """
+    settings = Settings(
+        roles_path=tuple(paths.roles), collections_path=tuple(paths.collections), collections_scan_sys_path=False
+    )
+    services = _WithoutPlugins(Collections.of(settings))
+    loader = PlaybookLoader(settings, services)
+    with suppress(AuthorError):
+        loader.load_playbook(str(playbook))
+    plays = list(loader.plays.values())
+    origins = [play.origin for play in plays]
+    walk = _EachTaskOnce(loader)
+    for play in plays:
+        if play.flush_points:  # it was parsed to its end
+            origins += [task.origin for task, _ in walk.walk_play(play)]
+    files = dict.fromkeys([playbook, *(Path(origin.path) for origin in origins)])
+    return list(files), list(map(Path, services.roles))
+
+
+class _EachTaskOnce(Reachable):
+    """Skips a task that it has met before. Files that may include each other would otherwise come in every order."""
+
+    def __init__(self, loader: PlaybookLoader) -> None:
+        super().__init__(loader)
+        self._met: set[Origin] = set()
+
+    def runs(self, task: Task) -> bool:
+        is_new = task.origin not in self._met
+        self._met.add(task.origin)
+        return is_new
+
+
+class _WithoutPlugins:
+    """`LoaderServices` that take every module and lookup on trust, and leave templates as they are."""
+
+    def __init__(self, collections: Collections) -> None:
+        self.collections = collections
+        self.roles: dict[str, None] = {}
+
+    def add_role(self, directory: str) -> None:
+        self.roles[directory] = None
+
+    def add_playbook(self, directory: str) -> None:
+        pass
+
+    def warn(self, warning: Diagnostic) -> None:
+        pass
+
+    def render(self, value: Any, play: Play, task: Task | None) -> Any:
+        return value
+
+    def find_module(self, name: str, task: Task) -> bool:
+        return True
+
+    def route_module(
+        self, name: str, collections: Sequence[str], roles: Sequence[str]
+    ) -> tuple[str, Sequence[Diagnostic]]:
+        return name, ()
+
+    def is_overridden(self, name: str) -> bool:
+        return False
+
+    def runs_once(self, task: Task) -> bool:
+        return False
+
+    def check_group(self, name: str) -> None:
+        pass
+
+    def find_lookup(self, name: str) -> bool:
+        return True
+
+    def known_modules(self) -> Iterable[str]:
+        return ()
+
+    def known_lookups(self) -> Iterable[str]:
+        return ()

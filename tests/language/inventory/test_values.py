@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.text import Trusted
-from pyplay.language.inventory.values import WordSplitError, parse_value, split_words
+from pyplay.language.inventory.ini import WordSplitError, parse_value, split_words
 
 HERE = Origin("hosts", 3, 7)
 

@@ -14,7 +14,7 @@ from pyplay.base.source.text import Computed, SourceMap, Trusted
 from pyplay.base.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.plan.model.codec import decode, encode
-from pyplay.plan.model.records import RECORDS
+from pyplay.plan.model.records import PARTS, RECORDS
 from pyplay.plan.model.steps import Call, HostPlan, Plan, Step, Verdict
 from pyplay.plan.model.values import Pending
 
@@ -71,10 +71,11 @@ def test_a_record_without_a_tag_is_not_stored_as_something_else() -> None:
 
 
 def test_every_class_that_a_record_holds_has_a_tag() -> None:
-    names = {kind.__name__ for kind in RECORDS.values()} | {"Any", "Mapping", "None", "Sequence", "SourceMap"}
+    kinds = [*RECORDS.values(), *(part for parts in PARTS.values() for part in parts.values())]
+    names = {kind.__name__ for kind in kinds} | {"Any", "Mapping", "None", "Sequence", "SourceMap"}
     names |= {"Attributes", "JsonObject", "ModuleOptions", "ResultView", "Variables"}  # other names for a mapping
     names.add("Overview")  # `write_proposal` leaves it to the document
-    for kind in RECORDS.values():
+    for kind in kinds:
         for field, annotation in inspect.get_annotations(kind).items():
             text = getattr(annotation, "__forward_arg__", str(annotation))
             assert set(re.findall(r"\b[A-Z]\w+", text)) <= names, f"{kind.__name__}.{field}"

@@ -6,7 +6,7 @@ import pytest
 
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.plan.model.steps import Call, HostPlan, Plan, Step, Verdict
+from pyplay.plan.model.steps import Call, HostPlan, Plan, ShownValues, Step, Undecided, Verdict
 from pyplay.plan.render.document import document_of
 from pyplay.plan.render.plan_text import PlanText, summary
 from pyplay.planning.worker.predict.shown_arguments import no_log_options
@@ -43,7 +43,12 @@ def edit(name, after, before=OLD):
 
 
 def undecided(name, condition="", reason="the result of 'Ask'", action="command", **fields):
-    fields |= {"verdict": Verdict.UNDECIDED, "settled": False, "reason": reason, "condition": condition}
+    fields |= {
+        "verdict": Verdict.UNDECIDED,
+        "settled": False,
+        "reason": reason,
+        "undecided": Undecided(condition=condition),
+    }
     return Step(address=name, name=name, action=action, **fields)
 
 
@@ -151,6 +156,7 @@ spec["users"] = {"options": {"phrase": {"no_log": True}}}
 )
 @pytest.mark.parametrize("field", ["arguments", "shown_arguments"])
 def test_an_undecided_third_party_task_shows_all_but_its_secrets(arguments, field):
-    step = undecided("A", action="acme.net.gate", no_log_options=no_log_options(SOURCE), **{field: arguments})
+    shown = ShownValues(no_log_options=no_log_options(SOURCE), arguments=None if field == "arguments" else arguments)
+    step = undecided("A", action="acme.net.gate", shown=shown, arguments=None if shown.arguments else arguments)
     assert "visible" in " ".join(lines(step))
     assert "hush" not in str(document(step))

@@ -4,7 +4,7 @@ import pytest
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.language.playbook.model import Task
-from pyplay.tasks.parallel.turns import Turns
+from pyplay.tasks.parallel.items import Turns
 
 FREE, IN_TURN, AFTER_FIRST = [[], [], []], [[], [0], [1]], [[], [0], [0]]
 

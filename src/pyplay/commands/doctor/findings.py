@@ -18,9 +18,10 @@ from pyplay.base.source.paths import without_cwd
 from pyplay.commands.doctor.pins import NATIVE_VALUES
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE, COMPATIBLE
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterator
 
     from pyplay.base.diagnostics.model import Diagnostic, Origin
     from pyplay.commands.doctor.pins import Pin
@@ -227,7 +228,7 @@ class Findings:
         yield from [_TITLES[section]] if findings else ()
         for finding in shown:
             places = list(self.places[finding])
-            listed = "" if verbose else _some(places, 2 if is_step else 1)
+            listed = "" if verbose else join_names(places, 2 if is_step else 1)
             if is_step:
                 yield f"  {finding.message}  # {finding.help}: {listed}".rstrip()
             else:
@@ -242,7 +243,3 @@ class Findings:
 def shown_place(place: Origin | str) -> str:
     """Return a place as the report shows it."""
     return without_cwd(place if isinstance(place, str) else str(place._replace(column=0)))
-
-
-def _some(names: Sequence[str], count: int) -> str:
-    return ", ".join(names[:count]) + (f" and {len(names) - count} more" if len(names) > count else "")

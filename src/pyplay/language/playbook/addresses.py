@@ -17,18 +17,78 @@ from __future__ import annotations
 
 import os
 import re
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Container
+    from collections.abc import Callable, Container, Iterable, Iterator
 
 SEPARATOR = " > "
 _INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
+_ORDINAL = re.compile(r"#\d+")
 _DIGEST_LENGTH = 16
 _VISIBLE_KEY = re.compile(rf"(\[(?!#[0-9a-f]{{{_DIGEST_LENGTH}}}\])[^\]]+\])(?=(?:#\d+)?(?: > |$))")
+
+
+class Address(NamedTuple):
+    """The structure of the address `text`. Addresses are stored and sent as text, and only this takes them apart."""
+
+    text: str
+
+    @classmethod
+    def of_steps(cls, steps: Iterable[str]) -> Address:
+        """Return the address that consists of `steps`."""
+        return cls(SEPARATOR.join(steps))
+
+    @property
+    def steps(self) -> list[str]:
+        """Its steps, from the playbook to the task."""
+        return self.text.split(SEPARATOR)
+
+    @property
+    def prefix(self) -> str:
+        """The text with which the address of everything inside it begins."""
+        return self.text + SEPARATOR
+
+    @property
+    def stem(self) -> str:
+        """The text without the `#2` that tells a step from its namesakes."""
+        return _ORDINAL.sub("", self.text)
+
+    def lineage(self) -> Iterator[str]:
+        """Yield its text, and then the address of each include, file, role, play and playbook around it."""
+        text = self.text
+        while text:
+            yield text
+            text = text.rpartition(SEPARATOR)[0]
+
+    def nearest(self, addresses: Container[str]) -> str:
+        """Return the first of its `lineage` that is among `addresses`, or ""."""
+        return next((text for text in self.lineage() if text in addresses), "")
+
+    @property
+    def parent(self) -> Address:
+        """The address without its last step."""
+        return Address(self.text.rpartition(SEPARATOR)[0])
+
+    def is_inside(self, outer: str) -> bool:
+        """Whether it belongs to the play, role, block or include at `outer`."""
+        return self.text.startswith(outer + SEPARATOR)
+
+    def is_at_or_inside(self, outer: str) -> bool:
+        """Whether it is `outer`, or inside that."""
+        return self.text == outer or self.is_inside(outer)
+
+    def has_steps(self, steps: str) -> bool:
+        """Whether `steps` is one or more of its whole steps, as `Web > Copy` is of `site.yml > Web > Copy`."""
+        return SEPARATOR + steps + SEPARATOR in SEPARATOR + self.prefix
+
+    @property
+    def is_in_role(self) -> bool:
+        """Whether one of its steps is a role."""
+        return f"{SEPARATOR}role:" in self.text
 
 
 class AddressScope:

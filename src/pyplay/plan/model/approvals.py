@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.plan.model.steps import WHOLE_TASK, HostPlan, HostStatus, Plan, Step, Verdict
 
 if TYPE_CHECKING:
@@ -78,7 +78,7 @@ class Approvals:
         if attempt is None:
             return False
         steps = self.host(host).steps
-        start = attempt.address + SEPARATOR
+        start = Address(attempt.address).prefix
         return any(step.verdict is Verdict.UNDECIDED and step.address.startswith(start) for step in steps)
 
     def keys_from(self, host: str, address: str, item: int) -> set[str]:

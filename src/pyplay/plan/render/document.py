@@ -18,7 +18,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
 from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.contents import COUNTS
@@ -214,7 +214,7 @@ def _shows_all_text(step: Step, diff: str) -> bool:
 def _role(step: Step) -> str:
     """Return the role of the step's task, or ""."""
     role, separator, _ = step.name.partition(" : ")
-    return role if separator and f"{SEPARATOR}role:" in step.address else ""
+    return role if separator and Address(step.address).is_in_role else ""
 
 
 def _has_uncompared_files(step: Step) -> bool:

@@ -15,9 +15,12 @@ and joins what a reader does not need. It goes by these keys of a step:
 `docs/reference/plan-format.md` describes the document's keys. Other modules of `render` add these on the way:
 
 - `rechecked`: how many of the resources that are left out are uncertain because of the step (`quiet_steps`).
-- `is_said_to_run`: the line above its group says already that it is expected to run (`conditions`).
+- `is_said_to_run`: the line above its group says already that it is expected to run.
 - `tasks`, `edits`: for edits that share a paragraph, their tasks, and the arguments of those without a diff
   (`file_edits`).
+
+Several undecided steps in a row may share a condition, as the tasks of a block with `when` do. The text says it once,
+above them: `the next 3 entries run only when: check.rc == 0`.
 """
 
 from __future__ import annotations
@@ -30,7 +33,6 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import path_in_project
 from pyplay.plan.model.traits import TEMPORARY_PATH
-from pyplay.plan.render.conditions import by_shared_condition
 from pyplay.plan.render.document import NO_WAY_BACK
 from pyplay.plan.render.file_edits import joined_edits
 from pyplay.plan.render.folding import folded
@@ -47,6 +49,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
+
 
 SIGNS = {
     "create": ("+", "diff+", "create"),
@@ -73,6 +76,8 @@ _EFFECT_REASONS = ("the effect of '{}'", "what '{}' does")  # plans saved by ear
 _CURRENTLY = "; currently: "  # in a reason, it precedes the error that the task has on the host as it is now
 _MAX_ARGUMENT = 1000  # characters, without -v
 _WIDTH = 150  # of a line that lists packages or arguments
+_MANY = 3
+_AND = " and "
 
 
 class Paragraphs:
@@ -406,3 +411,50 @@ def _packed(texts: Iterable[str]) -> list[str]:
 def _rechecked_text(count: int, when: str) -> str:
     nouns = "resource or task" if count == 1 else "resources or tasks"
     return f"{count:,} unchanged {nouns} will be rechecked {when} (see -v)"
+
+
+def by_shared_condition(steps: Iterable[JsonObject]) -> Iterator[tuple[str, list[JsonObject]]]:
+    """Split `steps` into consecutive groups, and yield `(shared condition, steps)` for each. The condition may be "".
+
+    A shared condition is taken out of each step's own. The step's key `is_said_to_run` then tells whether the line
+    above the group says that they are all expected to run.
+    """
+    for condition, adjacent in groupby(steps, lambda step: _conditions_of(step)[0]):
+        group = list(adjacent)
+        if not condition or len(group) < _MANY:
+            yield "", group
+            continue
+        all_run = all(step.get("expected") == "runs" for step in group)
+        shortened: list[JsonObject] = []
+        for step in group:
+            other_conditions = _joined(_conditions_of(step)[1:])
+            shortened.append({**step, "is_said_to_run": all_run, "condition": other_conditions})
+        yield condition, shortened
+
+
+def _conditions_of(step: JsonObject) -> list[str]:
+    """Return the conditions of `step`, the outermost first. A document has several as `(a) and (b)`."""
+    if step["verdict"] != "undecided" or step.get("private"):  # hidden conditions only look alike
+        return [""]
+    text: str = step.get("condition", "")
+    conditions: list[str] = []
+    depth = 0  # of parentheses
+    start = 0  # where the current condition begins
+    for position, character in enumerate(text):
+        if character == "(":
+            depth += 1
+        elif character == ")":
+            depth -= 1
+        if depth == 0 and position >= start:
+            # Any other form than `(…) and (…)`, such as `(a) or (b)`, is a single condition.
+            is_in_parentheses = character == ")" and text[start] == "("
+            following = text[position + 1 : position + 1 + len(_AND)]
+            if not is_in_parentheses or following not in (_AND, ""):
+                return [text]
+            conditions.append(text[start + 1 : position])
+            start = position + 1 + len(_AND)
+    return conditions if conditions and depth == 0 else [text]
+
+
+def _joined(conditions: list[str]) -> str:
+    return conditions[0] if len(conditions) == 1 else _AND.join(f"({each})" for each in conditions)

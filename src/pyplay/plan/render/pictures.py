@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.text import origin_of
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
@@ -199,10 +199,8 @@ def _steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Ste
     """Return the steps of each task. An include gets the steps of all the tasks that it loads."""
     steps_by_prefix: defaultdict[str, list[Step]] = defaultdict(list)
     for step in plan.steps:
-        address = stable_address(step.address)
-        while address:
+        for address in Address(stable_address(step.address)).lineage():
             steps_by_prefix[address].append(step)
-            address = address.rpartition(SEPARATOR)[0]
     return {task: steps_by_prefix[task.address] for task in tasks if task.address in steps_by_prefix}
 
 

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.playset.rollout.state import Job, Member, Override, Phase, Rollout
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -64,8 +65,7 @@ def compute_status(
 
 def format_names(members: Sequence[Member]) -> str:
     """Return the first few names, and how many more there are."""
-    more = f" and {len(members) - 3} more" if len(members) > 3 else ""
-    return ", ".join(member.name for member in members[:3]) + more
+    return join_names([member.name for member in members], 3)
 
 
 class _StatusBuilder:

@@ -7,11 +7,11 @@ address is not used if only its position tells the task from another one.
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.calls.protocol import IDS
+from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.resources.cloud import ById, texts_at
 from pyplay.ledger.resources.declarations import has_any_value
 
@@ -21,8 +21,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.ledger.store.sql import Ledger
     from pyplay.tasks.item_run import ItemRun
-
-_POSITION = re.compile(r"#\d+")  # in an address, it tells tasks of the same name apart
 
 
 class _Record(NamedTuple):
@@ -112,6 +110,6 @@ def _is_positional(item: ItemRun, key: str, records: list[_Record]) -> bool:
     address = item.task.address
     addresses = {task.address for task in item.context.tasks.values()}
     addresses.update(each.claim.address for each in records)
-    stem = _POSITION.sub("", address)
+    stem = Address(address).stem
     is_unlabelled = bool(item.item_vars) and not key.strip("[]")  # a loop item without a name has the key "[]"
-    return is_unlabelled or any(other != address and _POSITION.sub("", other) == stem for other in addresses)
+    return is_unlabelled or any(other != address and Address(other).stem == stem for other in addresses)

@@ -1,20 +1,30 @@
 """Run up to `Loop.parallel` items of a loop at once, and hand their outcomes back in the order of the items.
 
 Each item is an asyncio task with a `LoopState` of its own. Its calls go to the host's Runner side by side, as those of
-the graph strategy do. Once its arguments are rendered, it waits for the earlier items that `turns` names. No item ever
-waits for a later one, so they cannot deadlock.
+the graph strategy do. Once its arguments are rendered, it waits for earlier items, by the rules of that strategy. No
+item ever waits for a later one, so they cannot deadlock.
+
+Package managers, accounts and edits of one file take turns, in the order of the items. The graph has to guess paths
+before the run. Here the arguments are rendered, so they are known.
 """
 
 from __future__ import annotations
 
 import asyncio
+import posixpath
+from collections import defaultdict
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.footprints import database_of, footprint_of
 from pyplay.language.playbook.parallel import IN_TURN_HINT, own_request, reads_earlier_item, refusal, registered_names
+from pyplay.language.playbook.uses import KeyTree, Use, uses_of
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.variables.read_watch import watched
 from pyplay.tasks.actions.tables import OptionTables
@@ -23,7 +33,6 @@ from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.deadline import uncounted
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.loop_state import LoopState
-from pyplay.tasks.parallel.turns import Turns
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator, Awaitable, Callable, Container, Hashable, Iterable, Mapping
@@ -36,6 +45,10 @@ if TYPE_CHECKING:
     from pyplay.tasks.task_run import TaskRun
 
     Recall = Callable[[dict[str, Any]], Awaitable[ItemOutcome]]
+    from collections.abc import Callable, Iterator
+
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
 
 _INTERPRETER = "discovered_interpreter_python"
 _IN_TURN = Diagnostic(
@@ -261,3 +274,72 @@ async def _machine_of(call: ActionCall, remote: TaskRemote) -> Hashable | None:
             if connection.kind != "local":
                 return connection.address, connection.port
     return "local"
+
+
+class Turns:
+    """What the items of one loop have touched so far. `finishes` is as in `database_of`."""
+
+    def __init__(self, finishes: Callable[[Task], bool]) -> None:
+        self._finishes = finishes
+        self._trees: defaultdict[Hashable, KeyTree] = defaultdict(KeyTree)  # by machine
+        self._positions: dict[Task, int] = {}
+
+    def add(self, position: int, machine: Hashable, task: Task, args: ModuleOptions) -> set[int]:
+        """Note an item that runs `task` with `args`, and return the positions of those that it must wait for.
+
+        Items must be added in their order.
+        """
+        # The item is known to run, and as whom does not order it among the others.
+        item = replace(task, args=_with_full_paths(task, args), when=(), ignore_errors=None, failed_when=())
+        item.become_user = item.remote_user = item.check_mode = None
+        self._positions[item] = position
+        tree = self._trees[machine]
+        earlier = {self._positions[other] for use in self._uses(item) for other, _ in tree.record(item, use)}
+        return {each for each in earlier if each < position}
+
+    def _uses(self, item: Task) -> Iterator[Use]:
+        traits = traits_of(item.resolved_action)
+        for use in uses_of(item, _Rendered()):
+            # Commands that work in one directory, each with a `creates` of its own, are what `parallel` is for.
+            if use.writes or not traits.runs_command:
+                yield use
+        if database := database_of(item, self._finishes):
+            yield Use((database,), writes=True, origin=None)
+        if traits.fence or traits.name == "wait_for_connection":  # they close the connection that the others use
+            yield Use(("connection",), writes=True, origin=None)
+        if traits.name == "fetch":
+            yield Use(("controller", _fetched_to(item.args)), writes=True, origin=None)
+
+
+class _Rendered:
+    """The `OptionValues` of an item whose arguments are rendered already."""
+
+    def texts(self, raw: Any, task: Task) -> list[str]:
+        if is_list(raw):
+            return [text for member in raw for text in self.texts(member, task)]
+        return [] if raw is None else [str(raw)]
+
+    def sources(self, name: str, task: Task, folder: str) -> list[str]:
+        del name, task, folder
+        return []  # they are on the controller
+
+
+def _with_full_paths(task: Task, args: ModuleOptions) -> dict[str, Any]:
+    """Return `args` with a root before each relative path that is written, such as `~/app`.
+
+    Otherwise such a path could be any file, and no two items would run at once. Those of one loop start from the same
+    place, so they can be compared with each other.
+    """
+    full = dict(args)
+    for option in footprint_of(task).writes:
+        if isinstance(path := args.get(option), str):
+            full[option] = posixpath.join("/", str(args.get("chdir") or ""), path)
+    return full
+
+
+def _fetched_to(args: ModuleOptions) -> str:
+    """Return a name for the file that `fetch` writes. Items that may write the same file get the same name."""
+    dest = str(args.get("dest"))
+    if read_boolean(args.get("flat")) and not dest.endswith("/"):
+        return dest
+    return posixpath.join(dest, posixpath.basename(str(args.get("src"))))

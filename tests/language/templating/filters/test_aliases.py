@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from pyplay.language.templating.filters.aliases import MAX_MEMBERS, BoundedLoader, check_aliases
 from pyplay.language.templating.filters.errors import FilterError
+from pyplay.language.templating.filters.serialization import MAX_MEMBERS, BoundedLoader, check_aliases
 
 
 def bomb(levels: int, width: int = 9) -> str:

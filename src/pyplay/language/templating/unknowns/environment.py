@@ -4,7 +4,7 @@ An *unknown* is a value that is known only after apply, such as a registered res
 
 Only the smallest enclosing expression becomes unknown: in `[1, x + 1]`, the first item stays known. `and` and `or` use
 three-valued logic, so `unknown or true` is true. If `{% if %}` or `{% for %}` depends on an unknown, its output is
-unknown. So is all the text after it, unless the block has no other effect (see `blocks`).
+unknown. So is all the text after it, unless the block has no other effect (see `has_only_output`).
 """
 
 from __future__ import annotations
@@ -21,7 +21,6 @@ from pyplay.language.templating.compiler.calls import CallTable
 from pyplay.language.templating.compiler.codegen import NativeCodeGenerator
 from pyplay.language.templating.environment import Compiled, JinjaEnvironment, TemplateEnvironment
 from pyplay.language.templating.undefined import Undefined, is_failed
-from pyplay.language.templating.unknowns.blocks import ends_with_newline, has_only_output
 from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown, UnknownUseError, unknown_in
 from pyplay.language.templating.values import text_of
 
@@ -63,6 +62,13 @@ item's type, and so return a wrong result without raising.
 
 
 _MAX_SKIPPABLE_DEPTH = 3  # Python allows only 20 nested loops and `try` statements
+_STATEMENTS = (nodes.If, nodes.For, nodes.Output)
+_READING_CALLS = frozenset({
+    "count", "endswith", "find", "format", "get", "index", "items", "join", "keys", "lower", "lstrip", "range",
+    "replace", "rsplit", "rstrip", "split", "splitlines", "startswith", "strip", "title", "upper", "values",
+})  # fmt: skip
+# An apply replays random values in their order, so a skipped one would shift those after it.
+_RANDOM_FILTERS = frozenset({"password_hash", "random", "shuffle", "vault"})
 
 
 class FileText(Unknown):
@@ -302,3 +308,27 @@ def attempt_call(function: Callable[..., Any], args: Sequence[Any], options: Map
         return unknown.derived()
     unknown = unknown_in((args, options)) if is_failed(result) else None
     return result if unknown is None else unknown.derived()
+
+
+def has_only_output(block: nodes.If | nodes.For) -> bool:
+    """Whether `block` sets no variable for later text, and calls nothing that may change a value."""
+    return all(_is_safe(node, in_loop=isinstance(block, nodes.For)) for node in block.find_all(nodes.Node))
+
+
+def _is_safe(node: nodes.Node, *, in_loop: bool) -> bool:
+    if isinstance(node, nodes.Assign):  # a loop has its own scope, except for the attributes of a namespace
+        return in_loop and not isinstance(node.target, nodes.NSRef)
+    if isinstance(node, nodes.Stmt):
+        return isinstance(node, _STATEMENTS)
+    if isinstance(node, nodes.Call):
+        function = node.node
+        if isinstance(function, nodes.Getattr):
+            return function.attr in _READING_CALLS
+        return isinstance(function, nodes.Name) and function.name in _READING_CALLS
+    return not (isinstance(node, nodes.Filter) and node.name.rpartition(".")[2] in _RANDOM_FILTERS)
+
+
+def ends_with_newline(block: nodes.If | nodes.For) -> bool:
+    """Whether the body of `block` ends with a line ending, apart from the indentation of its closing tag."""
+    texts = [each.data for statement in block.body for each in statement.find_all(nodes.TemplateData)]
+    return bool(texts) and texts[-1].rstrip(" \t").endswith("\n")

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source import read_log
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.plan.model.steps import Verdict
 from pyplay.plan.model.traits import PLAY_HOSTS
 from pyplay.recording.worker.attachments import reads_of
@@ -88,11 +88,9 @@ class Guards:
         guard = self._guard_from(deciding, result.host)
         if task.run_once:
             guard = guard._replace(reads_play_hosts=True)
-        if includes := self._includes.get(result.host):
-            address = stable_address(task.address)
-            while address := address.rpartition(SEPARATOR)[0]:
-                if address in includes:
-                    return guard.joined(includes[address])
+        includes = self._includes.get(result.host)
+        if includes and (include := Address(stable_address(task.address)).parent.nearest(includes)):
+            return guard.joined(includes[include])
         return guard
 
     def add(self, task: Task, result: TaskResult, guard: Guard, steps: Sequence[Step]) -> None:

@@ -19,7 +19,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Outlook, Step, Verdict
@@ -168,7 +168,7 @@ class Planner(Observer):
 
     def _set_in_attempt(self, host: str, task: Task) -> frozenset[str]:
         """Return the variables that the retried block around `task` has set on `host` so far."""
-        start = task.attempt.address + SEPARATOR if task.attempt else SEPARATOR
+        start = Address(task.attempt.address if task.attempt else "").prefix
         return frozenset(name for address, name in self._set_in_attempts[host] if address.startswith(start))
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:

@@ -28,7 +28,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import Block
 from pyplay.language.playbook.vars_files import choices, places
 from pyplay.language.playbook.walk import tasks_of
@@ -169,7 +169,7 @@ class UnplannedTasks:
 
 def _prefix(address: str) -> str:
     """Return the prefix shared by the addresses of a task and of everything that it includes."""
-    return stable_address(address + SEPARATOR)
+    return stable_address(Address(address).prefix)
 
 
 def _ran_unchecked(result: TaskResult) -> bool:

@@ -2,22 +2,26 @@
 
 The result's `files` are for the output and the history, and its attachments for the ledger and the summary. Nothing
 here alters the task's status, its registered result or its notifications.
+
+`remote.file_watch` describes a host's report on the files that changed during a call.
 """
 
 from __future__ import annotations
 
+import json
 from contextlib import nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Literal, NamedTuple, cast
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.calls.secrecy import holds_secret
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.claims import Report
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, Observation
+from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.ledger.resources.kept import without_text
-from pyplay.planning.worker.observe.answers import Answer, ChangedFile, answer_of
 from pyplay.planning.worker.observe.overlaps import Overlaps, may_meet_other_hosts
 from pyplay.planning.worker.observe.scripts import watching_script
 from pyplay.recording.worker.attachments import Attachments, LedgerNotes
@@ -40,6 +44,14 @@ if TYPE_CHECKING:
     from pyplay.tasks.remote import TaskRemote
 
 _MAX_DIFF_SIZE = 1 << 17  # if `max_diff_size` is larger or unlimited
+_MAX_FILES = 40_000  # all entries of two scans
+_DATABASES = (Observation.PACKAGE_DATABASE, Observation.ACCOUNT_DATABASE)
+_LIMITS = {
+    "entries": "the watched directories have more than 20,000 entries or 40 levels, so no changed files are listed",
+    "bytes": "the watched files are too large, so some changes have no diff and cannot be restored",
+    "report": "a task changed too many files to list them",
+}
+_INVALID = "the host's report of changed files is invalid, so the files are not listed"
 
 
 class _Seen(NamedTuple):
@@ -231,3 +243,45 @@ def _detail(before: Attributes | None, after: Attributes | None) -> str:
     names = [name for name in ("type", "owner", "group", "mode") if before.get(name) != after.get(name)]
     changes = [f"{name} {before[name]} -> {after[name]}" for name in names if name in before and name in after]
     return f"({', '.join(changes)})" if changes else ""
+
+
+class ChangedFile(NamedTuple):
+    """A resource of the kind `path`, and whether a diff may show it. If one was asked for, `texts` are its sides."""
+
+    resource: Resource
+    is_public_text: bool
+    texts: tuple[str, str] | None
+
+
+class Answer(NamedTuple):
+    """The report on one call. `database` is one that the call has changed. `limit` says why it is incomplete."""
+
+    files: tuple[ChangedFile, ...] = ()
+    database: Observation | None = None
+    limit: str = ""
+
+
+def answer_of(data: bytes) -> Answer:
+    """Return the report in `data`. An invalid one has only a `limit`, since it must not fail the task."""
+    try:
+        report: Any = json.loads(data)
+        if not (is_map(report) and is_list(report.get("resources")) and is_list(report.get("databases"))):
+            return Answer(limit=_INVALID)
+        files = tuple(map(_changed_file, report["resources"][:_MAX_FILES]))
+    except (ValueError, RecursionError, BadResourceError):
+        return Answer(limit=_INVALID)
+    database = next((each for each in _DATABASES if each in report["databases"]), None)
+    return Answer(files, database, _LIMITS.get(str(report.get("limit")), ""))
+
+
+def _changed_file(fields: Any) -> ChangedFile:
+    if not is_map(fields):
+        raise BadResourceError("a changed file must be a mapping")
+    [resource] = resources_of([{key: fields.get(key) for key in ("kind", "id", "change", "before", "after", "kept")}])
+    if resource.id.kind != "path" or not resource.id.identity.startswith("/") or not resource.changes:
+        raise BadResourceError("a changed file must have an absolute path and a change")
+    match fields.get("texts"):
+        case [str(before), str(after)]:
+            return ChangedFile(resource, is_public_text=True, texts=(before, after))
+        case _:
+            return ChangedFile(resource, is_public_text=fields.get("is_public_text") is True, texts=None)
