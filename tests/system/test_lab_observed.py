@@ -47,7 +47,8 @@ def test_links_edits_sudo_rules_and_secrets_are_shown_and_restored_batch_by_batc
     )
     out = run(lab, "apply", "site.yml", "--auto-approve", "--diff")
     assert out.count("  created /etc/systemd/system/timers.target.wants/cron.service -> /") == len(HOSTS)
-    assert out.count("\n+# shop\n") == out.count("\n+welcome\n") == out.count("  created /etc/token\n") == len(HOSTS)
+    assert out.count("\n+# shop\n") == out.count("  created /etc/token\n") == len(HOSTS)
+    assert (out.count("  created /etc/motd.shop\n"), out.count("+welcome")) == (len(HOSTS), 0)
     assert "h1, h2, h3 during tasks that reported no change:\n  Edit: /etc/login.defs\n" in out
     secrets = [word for host in HOSTS for word in lab.exec(host, "cat /etc/token /etc/key").split()]
     assert "Edit" in run(lab, "runs", "changes", "--host", "h2", "--path", "/etc/login.defs")
