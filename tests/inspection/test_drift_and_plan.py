@@ -23,8 +23,9 @@ import yaml
 from ledger_rows import ledger_at, report
 
 from pyplay.base.dataclass import replace
-from pyplay.inspection.read_options import is_read_in_full
-from pyplay.inspection.state_reader import StateReader
+from pyplay.inspection.prober import is_read_in_full
+from pyplay.inspection.readers import DriftReaders
+from pyplay.inspection.state_reader import Baseline, StateReader
 from pyplay.language.playbook.action_table import all_traits, traits_of
 from pyplay.ledger.drift import watched_attributes
 from pyplay.ledger.model import Key
@@ -276,4 +277,5 @@ def test_packages_from_a_requirements_file_are_not_probed(tmp_path):
     installed = report("Install", None, {"version": "1"}, key)
     with closing(ledger_at(tmp_path / "ledger.db")) as ledger:
         Writer(ledger, "run").write([replace(installed, claim=replace(installed.claim, module="pip", implied=True))])
-        assert asyncio.run(StateReader(ledger, "web1", ["web1"])(None)).unprobed.keys() == {key}
+        reader = StateReader(ledger, "web1", Baseline.READINGS)
+        assert asyncio.run(DriftReaders(ledger, None, ["web1"]).run(reader, ["web1"], None)).unprobed.keys() == {key}

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from ledger_rows import FILE, machine_identity, report
 
-from pyplay.inspection.state_reader import StateReader
+from pyplay.inspection.readers import intent_reader
 from pyplay.ledger import intents
 from pyplay.recording.controller.ledger_recorder import LedgerRecorder
 from pyplay.recording.worker.attachments import Attachments, LedgerNotes
@@ -50,7 +50,7 @@ def test_recovery_asks_no_other_user_about_an_intent_of_root(ledger: Ledger) -> 
 
     intents.add(ledger, [OF_ROOT, by("app", report("app", REAL, FORGED))], "run")
     ledger.arguments = lambda _: None  # pyright: ignore[reportAttributeAccessIssue]  # these reports have none
-    asyncio.run(StateReader(ledger, "web1", ["web1"], of_intents=True)(cast("Any", Connect(identify_to_read=identify))))
+    asyncio.run(intent_reader(ledger, "web1", ["web1"])(cast("Any", Connect(identify_to_read=identify))))
     assert routes == [{}]
 
 

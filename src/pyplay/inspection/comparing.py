@@ -5,7 +5,6 @@ An entry is compared with its reading. One without a reading is compared with wh
 
 from __future__ import annotations
 
-import json
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
@@ -15,7 +14,7 @@ from pyplay.inspection.trees import top_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply, conflict_of_stacks, groups_of
 from pyplay.ledger.model import Ownership, Unreadable
-from pyplay.ledger.readings import Reading, changed_files, expected_state, manifest_of, unread_paths
+from pyplay.ledger.readings import Reading, changed_files, expected_state, manifest_of, store_manifest, unread_paths
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
@@ -178,9 +177,7 @@ def with_drift_accepted(
             if now is not None:  # a file that is gone leaves the manifest
                 # None marks an attribute that is not compared, and it stays so.
                 manifest[path] = [None if was is None else value for was, value in zip(earlier, now, strict=True)]
-        digest, blob = ledger.codec.content(json.dumps(manifest).encode())
-        transaction.blobs[digest] = blob
-        reading = reading._replace(manifest=digest)
+        reading = reading._replace(manifest=store_manifest(ledger.codec, manifest, transaction))
     return replace(accepted, reading=reading.text, override=override)
 
 

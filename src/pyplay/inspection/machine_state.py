@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from pyplay.inspection.command_paths import CommandPath
     from pyplay.inspection.differences import Difference
     from pyplay.inspection.prober import NotProbed
     from pyplay.inspection.trees import TreeState
+    from pyplay.ledger.host_records import CommandPath
     from pyplay.ledger.model import Key
     from pyplay.ledger.observed_files import ObservedFile
     from pyplay.ledger.resources.model import Attributes

@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.calls.examine import Terms, examine
-from pyplay.calls.protocol import DIFFERENCES, observing_call
+from pyplay.calls.protocol import DIFFERENCES
+from pyplay.inspection.by_name import Found, read_by_name
 from pyplay.inspection.differences import Difference
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.model import SENT_FILES, Key
-from pyplay.ledger.resources.model import ResourceId
 from pyplay.tasks.predictions import LACKS
 
 if TYPE_CHECKING:
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.calls.direct_mode import DirectAccess
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes, Resource
+    from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
 
     Probe = Mapping[ResourceId, Resource]  # the resources of a repeated call
@@ -83,11 +84,9 @@ class Prober:
         await self.probe(claim)
         return self._differences.get((claim.module, claim.arguments), ())
 
-    async def file(self, claim: Claim, path: str) -> Attributes | None:
-        """Return the attributes of the file at `path`, as the user of `claim` sees it."""
-        remote = self._connect(claim.route, check_mode=True)
-        finding = await examine(remote, *observing_call([ResourceId("path", path)]), Terms())
-        return next((each.after for each in finding.resources), None)
+    async def read(self, claim: Claim, name: ResourceId, options: Mapping[str, Any]) -> Found:
+        """Read one resource by its name, as the user of `claim`."""
+        return await read_by_name(self._connect(claim.route, check_mode=True), {name: options})
 
     async def _repeat(self, claim: Claim) -> Probe | NotProbed:
         args = self._ledger.arguments(claim.arguments)
@@ -128,6 +127,44 @@ def _differences_in(reported: object) -> Iterator[Difference]:
         file, aspect, attributes = row
         if attributes is None or is_map(attributes):
             yield Difference.of(str(file), str(aspect), attributes)
+
+
+_OF_FILES = "owner group mode unsafe_writes"
+_ALSO_READ = {
+    "assemble": f"{_OF_FILES} src dest remote_src delimiter regexp ignore_hidden backup validate decrypt",
+    "authorized_key": "user key state path manage_dir key_options comment validate_certs follow",
+    "copy": "remote_src",
+    "cron": "name job value state user cron_file minute hour day dom month weekday dow special_time disabled env "
+    "insertafter insertbefore backup",
+    "file": "recurse",
+    "git": "repo name dest version remote refspec clone update force depth single_branch bare recursive "
+    "track_submodules reference umask executable key_file ssh_opts accept_hostkey accept_newhostkey verify_commit "
+    "gpg_allowlist separate_git_dir",
+    "lineinfile": f"{_OF_FILES} path dest destfile name regexp regex search_string line value state backrefs "
+    "insertafter insertbefore firstmatch create backup validate encoding",
+    "mount": "path name src fstype opts opts_no_log dump passno state fstab boot backup",
+    "subversion": "repo name repository dest revision rev version force in_place username password executable "
+    "checkout update export switch validate_certs",
+    "synchronize": "src dest mode archive recursive links perms times owner group copy_links dirs checksum compress "
+    "existing_only delete partial delay_updates rsync_path rsync_timeout rsync_opts link_dest quiet",
+    "sysctl": "name key value val state sysctl_file sysctl_set reload ignoreerrors",
+    "unarchive": f"{_OF_FILES} src dest remote_src copy creates exclude include extra_opts keep_newer list_files "
+    "io_buffer_size validate_certs decrypt",
+    "user": "name user state uid non_unique comment group groups append home create_home createhome move_home "
+    "skeleton umask shell system password update_password password_lock password_expire_max password_expire_min "
+    "password_expire_warn password_expire_account_disable expires force remove uid_min uid_max",
+}
+
+
+def is_read_in_full(module: str, args: ModuleOptions) -> bool:
+    """Whether a reading shows all that a call of `module` with `args` manages. Drift repeats every other call.
+
+    A module's trait `observed` has the options whose effect shows in the attributes of its resources. A reading covers
+    more: it has the files of a tree, and it does not ask whether a source has changed.
+    """
+    traits = traits_of(module)
+    covered = f"{traits.observed} {_ALSO_READ.get(traits.name, '')}"
+    return replace(traits, observed=covered.strip()).is_observed(args)
 
 
 def calls_to_repeat(

@@ -21,12 +21,14 @@ from pyplay.inspection.prober import (
     may_change_without_drift,
     repair_in,
 )
+from pyplay.inspection.trees import tree_request
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import EXISTS, conflict_of_stacks, drifted_attributes, is_put_back
 from pyplay.ledger.readings import expected_state
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import ResourceId
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -68,6 +70,19 @@ class Replayer:
             answer.unmet.pop(key, None)
         if entry.override or key in answer.unmet or kind_of(key.kind).is_tree:
             await self._compare_override(entry, deciding)
+        if key.kind == "checkout" and key in answer.unprobed and not entry.override:
+            await self._compare_commit(entry, deciding)
+
+    async def _compare_commit(self, entry: LedgerEntry, deciding: Claim) -> None:
+        """Add to `answer` if a checkout has another commit. Its repeated call may fail over that."""
+        key = entry.key
+        recorded = entry.attributes or {}
+        request = tree_request(key, deciding, self._ledger.arguments(deciding.arguments) or {}, {}, below=False)
+        tree = (await self._prober.read(deciding, key.id, {"tree": request})).trees[key.id]
+        commit = (tree.attributes or {}).get("commit") if tree else None
+        if commit and commit != recorded.get("commit", commit):
+            self._answer.observed[key] = {**recorded, "commit": commit}
+            del self._answer.unprobed[key]
 
     async def ignore_unmanaged(self, entry: LedgerEntry, deciding: Claim) -> None:
         """Drop from `answer` a difference from the reading of `entry`, if it is in nothing that the task sets.
@@ -107,7 +122,9 @@ class Replayer:
         if differences and kind_of(key.kind).is_tree:
             names -= {EXISTS, "content", "modified"}  # these only sum up its files
         if names and kind_of(key.kind).is_part and key.id.file.startswith("/"):  # a later task reports the whole file
-            differences.add(Difference.of(key.id.file, CONTENT, await prober.file(deciding, key.id.file)))
+            file = ResourceId("path", key.id.file)
+            resource = (await prober.read(deciding, file, {})).resources.get(file)
+            differences.add(Difference.of(key.id.file, CONTENT, resource.after if resource else None))
             names &= set(kind_of(key.kind).in_kernel)
         differences.update(_own_difference(key, name, found) for name in names)
         answer.differences[key] = differences

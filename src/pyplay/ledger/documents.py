@@ -1,4 +1,7 @@
-"""The kinds of document in the ledger, and `update`, which retries a write after a conflict."""
+"""The kinds of document in the ledger, and `update`, which retries a write after a conflict.
+
+A kind that names a host or a stack needs a row in `host_data.KINDS`.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ from pyplay.base.state import timed_name
 from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.locks import now, process_name
-from pyplay.ledger.model import INTENT_KIND, Document
+from pyplay.ledger.model import HOST_KIND, INTENT_KIND, Document
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -55,38 +58,17 @@ SUPERSEDED = "superseded"
 WANTED = "wanted"
 """One document per stack, which says which run last wanted each claim. See `recording.controller.last_declared`."""
 
-STEPS = "steps"
-"""One document per stack and host, with the keyed digests of the actions of its last successful apply."""
+HOST = HOST_KIND
+"""One document per stack and host. See `pyplay.ledger.host_records`."""
 
-ACTIONS = "actions"
-"""One document per stack and host, which names the actions of its last successful apply."""
+PENDING = "owed"
+"""One document per stack and host, with its pending work. It is separate because many tasks rewrite it."""
 
 ACTION_HOSTS = "action hosts"
 """One document per stack, with the host of each action that runs on only one.
 
 See `recording.controller.applied_actions`.
 """
-
-CHANGED = "changed"
-"""One document per stack and host, with the last apply that changed each task.
-
-See `recording.controller.last_changes`.
-"""
-
-TREES = "trees"
-"""One document per stack and host, with the trees that rsync has sent there.
-
-See `recording.controller.unread_trees`.
-"""
-
-COMMANDS = "commands"
-"""One document per stack and host, with the paths in `creates` and `removes`.
-
-See `recording.controller.done_commands`.
-"""
-
-REBUILT = "rebuilt"
-"""One document per stack and rebuilt machine, until that stack has run on the new machine."""
 
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""

@@ -28,9 +28,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.shapes import is_list
-from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import INTENT, MACHINE, REBUILT, VOID
+from pyplay.ledger.documents import HOST, INTENT, MACHINE, VOID
 from pyplay.ledger.errors import abridged
+from pyplay.ledger.host_records import HostRecord, record_name
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import ACTION, Key, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import with_documents
@@ -170,6 +170,8 @@ def may_use(known: Machine | None, seen: Machine, key: Key, claim: Claim) -> boo
 
 def renamed(known: Machine, old: str, new: str) -> Machine:
     """Return the record `known` after a move. If the host was dialled by its old name, the new name leads to it."""
+    if old == new:
+        return known
     if "anchors" not in known and known.get("words", {}).get("ansible_host") == old:
         return {**known, "words": {**known["words"], "ansible_host": new}}
     anchors = known.get("anchors", ())
@@ -283,11 +285,9 @@ def _mark_rebuilt(ledger: Ledger, scope: str, transaction: Transaction) -> None:
     restored = {claim.stack for entry in entries for claim in entry.claims}
     set_aside = {claim.stack for entry in ledger.entries(scope).values() for claim in entry.claims}
     for stack in sorted(restored | set_aside):
-        document = ledger.document(REBUILT, dumps([stack, scope]))
-        if stack not in restored:
-            transaction.put.append(replace(document, body={"since": now()}))
-        elif document.version:
-            transaction.remove.append(document)
+        document = ledger.document(HOST, record_name(stack, scope))
+        record = HostRecord.of(document)._replace(rebuilt_since="" if stack in restored else now())
+        transaction.store(document, record.body)
 
 
 def review(

@@ -16,7 +16,7 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 
 if TYPE_CHECKING:
@@ -64,6 +64,8 @@ change, and whether it `restarts` something.
 """
 INTENT_KIND = "intent"
 """See `documents.INTENT`."""
+HOST_KIND = "host"
+"""See `documents.HOST`."""
 WORKSPACE = "*"
 """The name of the lock on a whole workspace. It conflicts with every other lock."""
 
@@ -410,3 +412,12 @@ class Transaction:
     blobs: dict[str, bytes] = field(default_factory=dict[str, bytes])
     removed_blobs: list[str] = field(default_factory=list[str])
     durable: bool = False
+
+    def store(self, document: Document, body: Any) -> None:
+        """Add the write, if one is needed, that gives the stored `document` this `body`. None deletes it."""
+        if body == document.body:
+            return
+        if body is None:
+            self.remove.append(document)
+        else:
+            self.put.append(replace(document, body=body))

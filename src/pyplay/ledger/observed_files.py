@@ -43,6 +43,15 @@ class ObservedFile(NamedTuple):
     binding: str
     is_hidden: bool
 
+    def difference(self, found: Attributes | None) -> str:
+        """Return what has happened to the file if it now has the attributes `found`, or ""."""
+        if self.state is None:
+            return "" if found is None else "created again"
+        if found is None:
+            return "deleted"
+        names = [name for name, value in self.state.items() if found.get(name, value) != value]
+        return f"{', '.join(names)} changed" if names else ""
+
 
 def record_of_observation(report: Report, run: str, undo_data: str) -> ChangeRecord:
     """Return the change record for the `report` of an observed file. `undo_data` is a digest."""
@@ -63,9 +72,9 @@ class ObservedFiles:
         secret_paths: The files that ever changed during a task with a secret or `no_log`.
     """
 
-    def __init__(self, ledger: Ledger, machine: str) -> None:
+    def __init__(self, ledger: Ledger, machine: str, document: Document | None = None) -> None:
         self._codec = ledger.codec
-        self._document = ledger.document(OBSERVED, machine)
+        self._document = document or ledger.document(OBSERVED, machine)
         body = self._document.body and self._codec.decrypt(self._document.body)
         stored: Any = body if is_map(body) else {"files": [], "secret": []}
         self.files = {row[0]: ObservedFile(*row) for row in stored["files"]}

@@ -17,7 +17,8 @@ from pyplay.ledger.model import AS_RECORDED
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
-    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.codec import RowCodec
+    from pyplay.ledger.model import LedgerEntry, Transaction
     from pyplay.ledger.resources.model import Attributes
 
 FILE_ATTRIBUTES = ("type", "content", "owner", "group", "mode")
@@ -95,6 +96,13 @@ def manifest_of(entry: LedgerEntry, content: Callable[[str], bytes | None]) -> M
         return None
     stored = content(digest)
     return None if stored is None else json.loads(stored)
+
+
+def store_manifest(codec: RowCodec, manifest: Manifest, transaction: Transaction) -> str:
+    """Add `manifest` to `transaction` as a blob, and return its digest."""
+    digest, blob = codec.content(json.dumps(manifest, separators=(",", ":"), sort_keys=True).encode())
+    transaction.blobs[digest] = blob
+    return digest
 
 
 def manifest_digests(entries: Iterable[LedgerEntry]) -> set[str]:

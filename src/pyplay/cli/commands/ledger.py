@@ -227,9 +227,10 @@ def rebind(project: Project, ledger: Ledger, *, hosts: Sequence[str]) -> None:
 def forget(project: Project, ledger: Ledger, *, keys: Sequence[str]) -> None:
     """Stop managing resources without removing them, like `terraform state rm`.
 
-    With --stack, only that stack stops managing them.
+    'HOST:*' also removes the host's other records, such as its pending work. With --stack, only that stack forgets.
     """
-    _print_entries("Forgot", editing.forget(project, ledger, keys))
+    for name in editing.forget(project, ledger, keys):
+        _print_line(f"Forgot {name}")
 
 
 @_subcommand("adopt-key", LOCK)

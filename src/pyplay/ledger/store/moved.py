@@ -1,7 +1,7 @@
 """A view of the ledger with pending moves (renames) applied.
 
-With `moved: [{from: "host:old", to: "host:new"}]`, the view has the entries of `old` under `new`. A plan can thus show
-the effect without writing anything. The moves are stored just before the first write.
+With `moved: [{from: "host:old", to: "host:new"}]`, the view has the entries and documents of `old` under `new`. A plan
+can thus show the effect without writing anything. The moves are stored just before the first write.
 """
 
 from __future__ import annotations
@@ -13,7 +13,8 @@ from pyplay.base.dataclass import replace
 from pyplay.base.state import timed_name
 from pyplay.ledger.documents import MACHINE, MOVES, update
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import is_proven, merged, renamed
+from pyplay.ledger.host_data import KINDS, Renaming
+from pyplay.ledger.machines import is_proven, renamed
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
@@ -21,7 +22,7 @@ from pyplay.ledger.selection import Fetched, Selection
 from pyplay.ledger.store.sql import Ledger
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.ledger.model import Key, LedgerEntry
 
@@ -37,6 +38,7 @@ class MovedLedger(Ledger):
         super().__init__(stored.database, stored.workspace, stored.codec)
         self._stored = stored
         self._moves = moves
+        self._renaming = Renaming(stored, moves)
         self._moves_stored = False
         for old in (move.old for move in moves if move.kind == "host"):
             new = apply_moves(old, "host", moves)
@@ -58,10 +60,6 @@ class MovedLedger(Ledger):
         names = dict.fromkeys((*(move.old for move in self._moves if move.kind == kind), name))
         return [item for item in names if apply_moves(item, kind, self._moves) == name]
 
-    def _former_names(self, host: str) -> list[str]:
-        """Return the other names in the database that the moves turn into `host`."""
-        return self._stored_names(host, "host")[:-1]
-
     def scopes(self, stack: str | None = None) -> list[str]:
         """Return the scopes under their new names."""
         scopes = (scope for name in self._stored_names(stack or "", "stack") for scope in self._stored.scopes(name))
@@ -71,18 +69,8 @@ class MovedLedger(Ledger):
         """See `Ledger`."""
         return self._stored.with_claims_of_others(scopes) if self._moves_stored else set(scopes)
 
-    def entries(self, scope: str) -> dict[Key, LedgerEntry]:
-        """Return the entries of a scope, including those that move into it."""
-        if self._moves_stored:
-            return self._stored.entries(scope)
-        _before, after = self._before_and_after(scope)
-        return after
-
-    def _before_and_after(self, scope: str) -> tuple[dict[Key, LedgerEntry], dict[Key, LedgerEntry]]:
-        """Return the entries of a scope before and after the moves."""
-        stored: dict[Key, LedgerEntry] = {}
-        for name in self._stored_names(scope, "host"):
-            stored |= self._stored.entries(name)
+    def _entries_after_moves(self, stored: Mapping[Key, LedgerEntry]) -> dict[Key, LedgerEntry]:
+        """Return what the moves make of the `stored` entries."""
         moved = {key: move_entry(entry, self._moves) for key, entry in stored.items()}
         with_new_key = [entry for key, entry in moved.items() if entry.key != key]
         with_same_key = [entry for key, entry in moved.items() if entry.key == key]
@@ -94,47 +82,45 @@ class MovedLedger(Ledger):
             if entry != stored.get(key):
                 stored_version = stored[key].version if key in stored else 0
                 entries[key] = replace(entry, version=stored_version + 1)
-        return stored, entries
+        return entries
 
-    def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
-        """See `Ledger`."""
-        return self._stored.named_entries(scope) if self._moves_stored else self.entries(scope)
+    def _documents_after_moves(self, stored: Collection[Document]) -> dict[tuple[str, str], Document]:
+        """Return, by kind and name, what the moves make of the `stored` documents."""
+        transaction = self._renaming.transaction(document for document in stored if document.kind in KINDS)
+        removed = {(row.kind, row.name) for row in transaction.remove if isinstance(row, Document)}
+        written = [replace(row, version=row.version + 1) for row in transaction.put if isinstance(row, Document)]
+        return {(each.kind, each.name): each for each in (*stored, *written) if (each.kind, each.name) not in removed}
 
-    def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
-        """See `Ledger`."""
-        return self._stored.tainted_or_protected(scope) if self._moves_stored else self.entries(scope)
-
-    def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
-        """Return the entries of these keys."""
-        if self._moves_stored:
-            return self._stored.find(keys)
-        wanted = set(keys)
-        scopes = {key.scope for key in keys}
-        return {key: entry for scope in scopes for key, entry in self.entries(scope).items() if key in wanted}
-
-    def document(self, kind: str, name: str) -> Document:
-        """Return a document. A machine's document moves with its host name, so no other machine inherits it."""
-        own = self._stored.document(kind, name)
-        if kind != MACHINE:
-            return own
-        for old in self._former_names(name):
-            former = self._stored.document(kind, old)
-            if former.version:
-                body = merged(renamed(former.body, old, name), own.body)
-                return replace(own, body=body, version=own.version + 1)
-        return own
-
-    def documents(self, kind: str, prefix: str = "") -> list[Document]:
-        """Return the documents of a kind."""
-        documents = self._stored.documents(kind, prefix)
-        if kind != MACHINE:
-            return documents
-        names = {apply_moves(item.name, "host", self._moves) for item in documents}
-        return [self.document(kind, name) for name in sorted(names)]
+    def _sources(self, scopes: Collection[str], documents: Collection[tuple[str, str]]) -> Fetched:
+        """Return the stored rows from which the moves make the entries of `scopes`, and `documents`."""
+        hosts = {scope: self._stored_names(scope, "host") for scope in scopes}
+        names = {(kind, former) for kind, name in documents for former in self._renaming.former_names(kind, name)}
+        stored = self._stored.fetch(Selection(scopes=set[str]().union(*hosts.values()), documents=names))
+        entries = {
+            scope: {key: entry for host in hosts[scope] for key, entry in stored.scopes[host].items()}
+            for scope in scopes
+        }
+        return Fetched(entries, {}, stored.documents)
 
     def fetch(self, selection: Selection) -> Fetched:
-        """See `Ledger`. Until the moves are stored, nothing is fetched, so each read goes through this view."""
-        return self._stored.fetch(selection) if self._moves_stored else Fetched({}, {}, {})
+        """See `Ledger`. All its methods that read by scope, key or name call this one."""
+        if self._moves_stored:
+            return self._stored.fetch(selection)
+        stored = self._sources({*selection.scopes, *(key.scope for key in selection.keys)}, selection.documents)
+        scopes = {scope: self._entries_after_moves(entries) for scope, entries in stored.scopes.items()}
+        documents = self._documents_after_moves(stored.documents.values())
+        return Fetched(
+            scopes,
+            {key: scopes[key.scope].get(key) for key in selection.keys},
+            {name: documents.get(name) or Document(*name) for name in selection.documents},
+        )
+
+    def documents(self, kind: str, prefix: str = "") -> list[Document]:
+        """Return the documents of a kind, with their new names."""
+        if self._moves_stored or kind not in KINDS:
+            return self._stored.documents(kind, prefix)
+        documents = self._documents_after_moves(self._stored.documents(kind))
+        return [documents[kind, name] for _, name in sorted(documents) if name.startswith(prefix)]
 
     def write(self, transaction: Transaction) -> None:
         """Make the moves, then write `transaction`."""
@@ -143,13 +129,14 @@ class MovedLedger(Ledger):
         self._stored.write(transaction)
 
     def make_moves(self) -> bool:
-        """Store the moves, with one transaction per scope. Return whether anything was renamed."""
+        """Store the moves, with one transaction per scope and one for the documents. Return whether anything moved."""
         serial = self.serial()
         for old in (move.old for move in self._moves if move.kind == "stack"):
             move_projects(self._stored, old, apply_moves(old, "stack", self._moves))
         hosts = (apply_moves(move.old, "host", self._moves) for move in self._moves if move.kind == "host")
         for scope in {*self.scopes(), *hosts}:
             update(self._stored, lambda scope=scope: self._transaction_for(scope))
+        update(self._stored, lambda: self._renaming.transaction(self._stored.documents_of_kinds(KINDS)))
         self._moves_stored = True
         if self.serial() == serial:
             return False
@@ -162,14 +149,13 @@ class MovedLedger(Ledger):
         This view shows each row with the version that it will have after the write. A write must carry the version
         that was read, which is one less.
         """
-        stored, entries = self._before_and_after(scope)
-        transaction = Transaction(remove=[entry for key, entry in stored.items() if key not in entries])
+        # The machine's record moves together with its entries, so that no other machine inherits them.
+        sources = self._sources([scope], [(MACHINE, scope)])
+        stored = sources.scopes[scope]
+        entries = self._entries_after_moves(stored)
+        transaction = self._renaming.transaction(sources.documents.values())
+        transaction.remove.extend(entry for key, entry in stored.items() if key not in entries)
         transaction.put.extend(
             replace(item, version=item.version - 1) for item in entries.values() if item != stored.get(item.key)
         )
-        former = [self._stored.document(MACHINE, name) for name in self._former_names(scope)]
-        if any(item.version for item in former):
-            machine = self.document(MACHINE, scope)
-            transaction.put.append(replace(machine, version=machine.version - 1))
-            transaction.remove.extend(former)
         return transaction

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_map
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import HOST_KIND, Document
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
 MIGRATIONS = (
     (
@@ -34,9 +37,36 @@ MIGRATIONS = (
     (),  # what a host is owed includes debts, and claims may have a `place`
     (),  # entries have readings, and documents the last apply's actions; an older pyplay would leave them out of date
     (),  # a run's changes include observed files, which an older pyplay would take for resources
-    (),  # the last changes of a host are recorded by task, and runs have their inventory sources
+    (),  # a host has one record for each stack, with its last changes by task, and runs have their inventory sources
 )
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
+
+HOST_RECORD_PARTS = ("steps", "actions", "changed", "trees", "commands", "rebuilt")
+"""The kinds of document that a host had for each stack before schema 10. They are now the keys of its one record.
+
+A reader must not lock older releases out, so these documents are joined when they are read. The first write of a record
+deletes them. A backup's rows are pushed as they are, and so migrate in the same way.
+"""
+
+
+def stored_kinds(kind: str) -> tuple[str, ...]:
+    """Return the kinds of the rows from which a document of `kind` is read."""
+    return (kind, *HOST_RECORD_PARTS) if kind == HOST_KIND else (kind,)
+
+
+def documents_in(rows: Iterable[tuple[Any, ...]]) -> dict[tuple[str, str], Document]:
+    """Return, by kind and name, the documents in `rows` of kind, name, body and version."""
+    documents: dict[tuple[str, str], Document] = {}
+    joined: dict[tuple[str, str], Document] = {}  # they have version 0, because they have no row yet
+    for kind, name, text, version in rows:
+        body: Any = json.loads(text)
+        if kind not in HOST_RECORD_PARTS:
+            documents[kind, name] = Document(kind, name, body, version)
+            continue
+        if kind == "changed" and is_map(body):  # it had only the latest run
+            body = [body]
+        joined.setdefault((HOST_KIND, name), Document(HOST_KIND, name, {})).body[kind] = body
+    return joined | documents
 
 
 def prepare(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> None:

@@ -23,7 +23,7 @@ from pyplay.ledger.lock_names import conflicting_locks
 from pyplay.ledger.model import WATCHES, ChangeRecord, Document, Holder, Key, LedgerEntry
 from pyplay.ledger.selection import Entries, Fetched, Selection
 from pyplay.ledger.store.database import ROWS, Row, Statement
-from pyplay.ledger.store.schema import check_version
+from pyplay.ledger.store.schema import check_version, documents_in, stored_kinds
 from pyplay.ledger.store.sqlite import Sqlite
 from pyplay.ledger.store.statements import indexable, statements_for
 
@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.database import Database
 
 _ENTRIES = "SELECT scope, kind, name, version, body FROM pyplay_entries"
+_DOCUMENT_COLUMNS = "kind, name, body, version"
 _FILTERS = {  # these search the stored JSON text, so that most entries need not be decoded
     Entries.ALL: ("1 = 1", ()),
     # Its only claim is not implied, or it has several.
@@ -118,11 +119,7 @@ class Ledger:
 
     def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:
         """Return the entries for `keys`. Entries whose identity is encrypted cannot be found this way."""
-        return _decode(self.codec, self.database.select([self._finding(keys)])[0])
-
-    def _finding(self, keys: Collection[Key]) -> Statement:
-        rows = [(self.workspace, key.scope, key.kind, indexable(key.identity)) for key in keys]
-        return Statement(f"{_ENTRIES} WHERE (workspace, scope, kind, name) IN {ROWS}", rows=rows)
+        return {key: entry for key, entry in self.fetch(Selection(keys=keys)).keys.items() if entry is not None}
 
     def stacks(self) -> list[str]:
         """Return the stacks that have ever had a claim."""
@@ -159,35 +156,41 @@ class Ledger:
 
     def document(self, kind: str, name: str) -> Document:
         """Return a document. A missing one has version 0 and the body None."""
-        rows = self._select("body, version", "documents", "AND kind = ? AND name = ?", kind, name)
-        return Document(kind, name, json.loads(rows[0][0]), rows[0][1]) if rows else Document(kind, name)
+        return self.fetch(Selection(documents=[(kind, name)])).documents[kind, name]
 
     def documents(self, kind: str, prefix: str = "") -> list[Document]:
         """Return the documents of a kind whose names begin with `prefix`, ordered by name."""
-        condition = "AND kind = ? AND substr(name, 1, length(?)) = ?"  # the database may count bytes, or escapes
-        rows = sorted(self._select("name, body, version", "documents", condition, kind, prefix, prefix))
-        return [Document(kind, name, json.loads(body), version) for name, body, version in rows]
+        condition = "AND substr(name, 1, length(?)) = ?"  # the database may count bytes, or escapes
+        return sorted(self._documents([kind], condition, prefix, prefix).values(), key=lambda document: document.name)
+
+    def documents_of_kinds(self, kinds: Collection[str]) -> list[Document]:
+        """Return the documents of several kinds, in one round trip."""
+        return list(self._documents(kinds).values())
+
+    def _documents(self, kinds: Collection[str], rest: str = "", *parameters: str) -> dict[tuple[str, str], Document]:
+        stored = [each for kind in kinds for each in stored_kinds(kind)]
+        condition = f"AND kind IN ({', '.join('?' * len(stored))}) {rest}"
+        return documents_in(self._select(_DOCUMENT_COLUMNS, "documents", condition, *stored, *parameters))
 
     def fetch(self, selection: Selection) -> Fetched:
         """Return the rows of `selection`, in one round trip. See `ledger.prefetch`."""
         workspace = self.workspace
         scopes = [(workspace, scope) for scope in dict.fromkeys(selection.scopes)]
-        names = [(workspace, *name) for name in dict.fromkeys(selection.documents)]
+        keys = [(workspace, key.scope, key.kind, indexable(key.identity)) for key in selection.keys]
+        names = [(workspace, each, name) for kind, name in set(selection.documents) for each in stored_kinds(kind)]
         condition, patterns = _FILTERS[selection.entries]
-        columns = "kind, name, body, version"
+        of_documents = f"SELECT {_DOCUMENT_COLUMNS} FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}"
         in_scopes, with_keys, stored_documents = self.database.select(
             [
                 Statement(f"{_ENTRIES} WHERE {condition} AND (workspace, scope) IN {ROWS}", patterns, scopes),
-                self._finding(selection.keys),
-                Statement(f"SELECT {columns} FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}", (), names),
+                Statement(f"{_ENTRIES} WHERE (workspace, scope, kind, name) IN {ROWS}", (), keys),
+                Statement(of_documents, (), names),
             ]
         )
         rows_by_scope: dict[str, list[Row]] = {scope: [] for scope in selection.scopes}
         for row in in_scopes:
             rows_by_scope[row[0]].append(row)
-        documents = {name: Document(*name) for name in selection.documents}
-        for kind, name, body, version in stored_documents:
-            documents[kind, name] = Document(kind, name, json.loads(body), version)
+        documents = {name: Document(*name) for name in selection.documents} | documents_in(stored_documents)
         found = dict.fromkeys(selection.keys) | _decode(self.codec, with_keys)
         return Fetched(_EntriesByScope(self.codec, rows_by_scope), found, documents)
 

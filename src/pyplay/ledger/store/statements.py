@@ -12,9 +12,9 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.model import INTENT_KIND, Document, LedgerEntry
+from pyplay.ledger.model import HOST_KIND, INTENT_KIND, Document, LedgerEntry
 from pyplay.ledger.store.database import ROWS, Row, Statement
-from pyplay.ledger.store.schema import MIGRATIONS
+from pyplay.ledger.store.schema import HOST_RECORD_PARTS, MIGRATIONS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -97,6 +97,10 @@ def _document_statements(transaction: Transaction, workspace: str) -> Iterator[S
     yield Statement(f"SELECT 1 FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}", rows=absent, row_count=0)
     yield _for_each(f"DELETE {with_version}", stored([*transaction.remove, *transaction.put]))
     yield _for_each(f"INSERT INTO pyplay_documents VALUES {ROWS} ON CONFLICT DO NOTHING", new)
+    written = (row for row in (*transaction.remove, *documents) if isinstance(row, Document))
+    new_records = [row.name for row in written if row.kind == HOST_KIND and not row.version]
+    parts = [(workspace, kind, name) for name in new_records for kind in HOST_RECORD_PARTS]
+    yield Statement(f"DELETE FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}", rows=parts)
 
 
 def _next_version(document: Document) -> int:

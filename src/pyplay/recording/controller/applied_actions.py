@@ -1,8 +1,8 @@
 """Record which actions an apply ran and where, so that a plan can name those that are dropped or move to another host.
 
-`step_signatures` has only digests, which cannot name a task that is gone. So there are two more kinds of document:
+`step_signatures` has only digests, which cannot name a task that is gone. So the ledger also has:
 
-- For each host, the `Action`s of its last successful apply.
+- In each host's record, the `Action`s of its last successful apply.
 - For the stack, the host of each action that has always run on a single one, such as a cluster's bootstrap. That is
   kept while later applies skip the action.
 """
@@ -10,43 +10,25 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.documents import ACTION_HOSTS, ACTIONS, update
+from pyplay.ledger.documents import ACTION_HOSTS, update
+from pyplay.ledger.host_records import Action, Edit, HostRecord, edit_records, records_by_host
 from pyplay.ledger.model import Transaction
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.steps import Verdict
 from pyplay.plan.model.traits import restarts
-from pyplay.recording.controller.host_documents import HostDocuments
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Plan, Step
 
 _MAX_SINGLE_HOST_ACTIONS = 2000  # the oldest are dropped, since the ledger cannot tell which tasks were deleted
-
-
-class Action(NamedTuple):
-    """One task of a host, with all the loop items that have the same delegate.
-
-    Attributes:
-        address: The task's stable address, with secrets masked.
-        name: The task's name as written, with secrets masked.
-        delegate: The host to which it is delegated, or "".
-        digest: A keyed digest of the module and arguments of its first item.
-        is_one_time: Whether it is a command with `creates` or `removes`.
-    """
-
-    address: str
-    name: str
-    delegate: str
-    digest: str
-    is_one_time: bool
 
 
 def is_action(step: Step) -> bool:
@@ -67,12 +49,12 @@ class AppliedActions:
         self._ledger = ledger
         self._stack = stack
         self._mask = mask
-        self._documents = HostDocuments(ledger, ACTIONS, stack)
         self._by_step: dict[int, Action] = {}  # by the id of the step; hosts share most of them
 
-    def by_host(self) -> dict[str, list[Action]]:
+    def by_host(self) -> dict[str, Sequence[Action]]:
         """Return the actions of each host's last successful apply."""
-        return {host: _decoded(body) for host, body in self._documents.read().items()}
+        records = records_by_host(self._ledger, self._stack)
+        return {host: record.actions for host, record in records.items() if record.actions}
 
     def single_hosts(self) -> Mapping[str, str]:
         """Return, by address, where each action last ran. It is "" for one that an apply has run on several hosts."""
@@ -108,8 +90,9 @@ class AppliedActions:
         *,
         has_all_tasks: bool,
         has_all_hosts: bool,
+        together_with: Iterable[Edit] = (),
     ) -> None:
-        """Record the actions that the apply of `plan` ran.
+        """Record the actions that the apply of `plan` ran, `together_with` other edits of the hosts' records.
 
         `has_all_tasks` is false under an option such as `--tags`, and `has_all_hosts` under `--limit`. What such an
         apply has omitted stays as it is recorded.
@@ -119,12 +102,12 @@ class AppliedActions:
             for name, host in planned_hosts(plan)
         }
 
-        def latest(host: str, recorded: Any) -> list[list[Any]]:
-            addresses = {action.address for action in ran[host]}
-            omitted = [] if has_all_tasks else [each for each in _decoded(recorded) if each.address not in addresses]
-            return [list(action) for action in (*omitted, *ran[host])]
+        def with_actions(record: HostRecord) -> HostRecord:
+            addresses = {action.address for action in ran[record.host]}
+            omitted = [] if has_all_tasks else [each for each in record.actions if each.address not in addresses]
+            return record._replace(actions=(*omitted, *ran[record.host]))
 
-        self._documents.write(succeeded, latest)
+        edit_records(self._ledger, self._stack, Edit(succeeded, with_actions), *together_with)
         self._record_single_hosts(ran, may_move=has_all_hosts)
 
     def _record_single_hosts(self, ran: Mapping[str, list[Action]], *, may_move: bool) -> None:
@@ -146,7 +129,3 @@ class AppliedActions:
 
         if locations:
             update(self._ledger, transaction)
-
-
-def _decoded(body: Any) -> list[Action]:
-    return [Action(*fields) for fields in body or ()]

@@ -3,22 +3,20 @@
 from __future__ import annotations
 
 import posixpath
+from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.calls.secrecy import holds_secret
-from pyplay.inspection.command_paths import CommandPath
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import COMMANDS
+from pyplay.ledger.host_records import CommandPath, Edit, HostRecord
 from pyplay.plan.model.steps import Verdict
-from pyplay.recording.controller.host_documents import HostDocuments, documents_of_stacks
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
     from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Step
 
 
@@ -37,36 +35,15 @@ def command_paths_of(stack: str, host: str, step: Step, secrets: SecretTexts) ->
         yield CommandPath(stack, host, step.scope or host, dumps(step.route), task, option, "" if is_secret else path)
 
 
-def recorded_command_paths(ledger: Ledger, stack: str | None) -> list[CommandPath]:
-    """Return the recorded paths of `stack`, or of all stacks."""
-    documents = documents_of_stacks(ledger, COMMANDS, stack)
-    return [CommandPath(owner, host, *fields) for owner, host, rows in documents for fields in rows]
-
-
-def record_command_paths(
-    ledger: Ledger, stack: str, hosts: Collection[str], done: Iterable[CommandPath], *, keeps_others: bool = False
-) -> None:
-    """Record `done` as the paths of `hosts`, or with `keeps_others`, add them. Raises LedgerError."""
-    rows: dict[str, list[list[str]]] = {host: [] for host in hosts}
+def replacing_command_paths(hosts: Collection[str], done: Iterable[CommandPath], *, keeps_others: bool = False) -> Edit:
+    """Return the edit that makes `done` the paths of `hosts`. With `keeps_others`, those of other tasks stay."""
+    by_host: defaultdict[str, list[CommandPath]] = defaultdict(list)
     for command_path in done:
-        rows.get(command_path.host, []).append(_row_of(command_path))
+        by_host[command_path.host].append(command_path)
 
-    def new_rows(host: str, old: list[list[str]] | None) -> list[list[str]]:
-        tasks = {task for _, _, task, _, _ in rows[host]}
-        kept = [row for row in old or () if keeps_others and CommandPath(stack, host, *row).task not in tasks]
-        return [*kept, *rows[host]]
+    def with_paths(record: HostRecord) -> HostRecord:
+        tasks = {path.task for path in by_host[record.host]}
+        kept = [path for path in record.command_paths if keeps_others and path.task not in tasks]
+        return record._replace(command_paths=(*kept, *by_host[record.host]))
 
-    HostDocuments(ledger, COMMANDS, stack).write(hosts, new_rows)
-
-
-def forget_command_path(ledger: Ledger, command_path: CommandPath) -> None:
-    """Stop checking `command_path`. Raises LedgerError."""
-
-    def other_rows(_host: str, old: list[list[str]] | None) -> list[list[str]]:
-        return [row for row in old or () if row != _row_of(command_path)]
-
-    HostDocuments(ledger, COMMANDS, command_path.stack).write([command_path.host], other_rows)
-
-
-def _row_of(command_path: CommandPath) -> list[str]:
-    return list(command_path[2:])  # the document's name has the stack and the host
+    return Edit(hosts, with_paths)

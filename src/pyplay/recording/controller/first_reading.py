@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.calls.direct_calls import call_hosts
 from pyplay.inspection.machine_state import MachineState
-from pyplay.inspection.reader_views import views_for
-from pyplay.inspection.state_reader import Request, StateReader
+from pyplay.inspection.readers import apply_readers
+from pyplay.inspection.state_reader import Request
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply
@@ -43,8 +43,7 @@ def read_unchecked(project: Project, ledger: Ledger, stack: str, plan: Plan) -> 
     requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
     for entry, claim in _unchecked_claims(ledger, stack, plan):
         requests[claim.machine][entry.key] = Request(entry, claim)
-    views = views_for(ledger, requests, probes=False)
-    readers = {name: StateReader(views[name], name, (), requests=own, probes=False) for name, own in requests.items()}
+    readers = apply_readers(ledger, {name: [*own.values()] for name, own in requests.items()}, probes=False)
     intact: dict[Key, Intact] = {}
     with suppress(AuthorError):  # the apply itself reports what is wrong
         for machine, answer in (call_hosts(project, ledger, readers) if readers else {}).items():

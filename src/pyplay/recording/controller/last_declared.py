@@ -77,7 +77,12 @@ def wanted_document(
     return replace(stored.document, body=body)
 
 
-def is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
+def is_given_up(ledger: Ledger, entry: LedgerEntry, is_gone: bool) -> bool:  # noqa: FBT001  # a callback
+    """Whether no task wants a changed resource any more, and it has made way, as an old release does for a new one."""
+    return (is_gone and _is_unwanted(ledger, entry)) or _is_superseded(ledger, entry)
+
+
+def _is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
     """Whether the last runs have found that no task wants `entry` any more."""
     return all(_is_unwanted_claim(ledger, claim) for claim in entry.claims)
 
@@ -93,7 +98,7 @@ def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
     return any(not run.undone for run in later_runs)
 
 
-def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
+def _is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
     """Whether `entry` is an archive, a line or the like that no task wants, in whose place a later run has written.
 
     Its own tasks may have done so, as when a release was tried once with `-e`. They then no longer want it either.
@@ -110,7 +115,7 @@ def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
             if other.key.kind == entry.key.kind:
                 successors.update(claim.claimant for claim in other.claims if not claim.implied)
     is_replaced = not kind.is_part and all(claim.claimant in successors for claim in entry.claims)
-    return has_successor and (is_replaced or is_unwanted(ledger, entry))
+    return has_successor and (is_replaced or _is_unwanted(ledger, entry))
 
 
 def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:

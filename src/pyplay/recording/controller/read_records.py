@@ -349,7 +349,7 @@ class ReadRecords:
 
     @cached_property
     def _moved(self) -> dict[int, Any]:
-        """All records. After a stack or host has been renamed, its records are still under the old name."""
+        """All records. Before schema 10, those of a renamed stack or host stayed under the old name."""
         return _by_claim(self._ledger.documents(RENEWALS))
 
     def _load_scope(self, stack: str, scope: str) -> dict[int, Any]:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.calls.direct_calls import call_hosts
 from pyplay.inspection.machine_state import MachineState
-from pyplay.inspection.state_reader import StateReader
+from pyplay.inspection.readers import intent_reader
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.lock_names import scope_lock
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from pyplay.calls.direct_mode import DirectAccess, DirectCall
+    from pyplay.inspection.state_reader import StateReader
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
@@ -50,7 +51,7 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
     runs = _interrupted_runs(ledger, set(hosts), stack)
     direct_calls: dict[str, DirectCall] = {}
     for machine, runs_by_scope in runs.items():
-        reader = StateReader(ledger, machine, list(runs_by_scope), of_intents=True)
+        reader = intent_reader(ledger, machine, runs_by_scope)
         direct_calls[machine] = reader if project.inventory.get_host(machine) else partial(_briefly, reader)
     for machine, state in call_hosts(project, ledger, direct_calls).items():
         if not isinstance(state, MachineState):  # the machine could not be read

@@ -14,7 +14,6 @@ the hosts. `record` writes the new readings, which `new_readings` works out.
 
 from __future__ import annotations
 
-import json
 from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -25,21 +24,23 @@ from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.inspection.differences import Override
 from pyplay.inspection.machine_state import MachineState
-from pyplay.inspection.reader_views import digests_of_directories, views_for
+from pyplay.inspection.readers import apply_readers, digests_of_directories
 from pyplay.inspection.state_reader import Request, StateReader, deciding_claim
 from pyplay.inspection.trees import recursive_aspects
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import SECRET_RUNS, update
 from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.host_records import edit_records
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
-from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of
+from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of, store_manifest
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Entries, Selection
-from pyplay.recording.controller.done_commands import command_paths_of, record_command_paths
+from pyplay.recording.controller.done_commands import command_paths_of, replacing_command_paths
 from pyplay.recording.controller.new_readings import (
     Intact,
+    OwnChanges,
     TreeTasks,
     altered_files,
     managed_in_tree,
@@ -47,7 +48,6 @@ from pyplay.recording.controller.new_readings import (
     new_state,
     state_after_failure,
 )
-from pyplay.recording.controller.reported_changes import OwnChanges
 from pyplay.recording.controller.secret_writes import SecretWrites
 from pyplay.recording.worker.attachments import notes_of, steps_of
 from pyplay.report.shown import join_names, one_line
@@ -57,10 +57,9 @@ if TYPE_CHECKING:
 
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
-    from pyplay.inspection.command_paths import CommandPath
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.host_records import CommandPath, Edit
     from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.readings import Manifest
     from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.removals import Removal
@@ -194,7 +193,7 @@ class LastReading:
 
     def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
         """Return a direct call for each machine that has something to read."""
-        requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
+        requests: defaultdict[str, list[Request]] = defaultdict(list)
         changed = [name for name, own in self._own.items() if own]
         scopes = {key.scope for key in (*self._ran, *self.intact)}.union(changed, self._unreported)
         for group in in_groups(scopes):
@@ -204,18 +203,14 @@ class LastReading:
             for entry in entries:
                 self._count_unreported_as_run(entry)
                 if request := self._request_for(view, entry):
-                    requests[request.claim.machine][entry.key] = request
+                    requests[request.claim.machine].append(request)
         command_paths = {machine: list(dict.fromkeys(paths)) for machine, paths in self._command_paths.items()}
         for machine, paths in command_paths.items():
             self._choose_contact(machine, machine, paths[0].host)
-        # If nothing was changed, a repeated call would only find what its task has just found.
-        reader = partial(StateReader, scopes=(), probes=self._has_acted)
         machines = [name for name in sorted({*requests, *command_paths}) if may_read(name) and name not in self._busy]
-        views = views_for(self._ledger, {name: requests[name] for name in machines}, probes=self._has_acted)
-        return {
-            name: reader(views[name], name, requests=requests[name], command_paths=command_paths.get(name, ()))
-            for name in machines
-        }
+        # If nothing was changed, a repeated call would only find what its task has just found.
+        readers = apply_readers(self._ledger, {name: requests[name] for name in machines}, probes=self._has_acted)
+        return {name: replace(reader, command_paths=command_paths.get(name, ())) for name, reader in readers.items()}
 
     def _choose_contact(self, machine: str, scope: str, host: str) -> None:
         """Read `machine` through the connection with which `host` has worked on `scope`, unless it has one already."""
@@ -318,7 +313,11 @@ class LastReading:
         return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
 
     def record_command_paths(self, succeeded: Collection[str], *, is_partial: bool) -> None:
-        """Write the paths that make commands of the hosts in `succeeded` unnecessary. Raises LedgerError.
+        """Write `command_paths_edit`. Raises LedgerError."""
+        edit_records(self._ledger, self._stack, self.command_paths_edit(succeeded, is_partial=is_partial))
+
+    def command_paths_edit(self, succeeded: Collection[str], *, is_partial: bool) -> Edit:
+        """Return the edit that records the paths which make commands of the hosts in `succeeded` unnecessary.
 
         `is_partial` says that the run has left out tasks, whose paths must stay.
         """
@@ -327,7 +326,7 @@ class LastReading:
             each.host for machine, paths in self._command_paths.items() if machine not in states for each in paths
         }
         done = [each for state in states.values() for each, is_done in state.commands.items() if is_done is not False]
-        record_command_paths(self._ledger, self._stack, set(succeeded) - unread, done, keeps_others=is_partial)
+        return replacing_command_paths(set(succeeded) - unread, done, keeps_others=is_partial)
 
     def _transaction_for(self, answers: Sequence[MachineState]) -> Transaction:
         scopes = {key.scope for answer in answers for key in answer.versions}
@@ -405,7 +404,7 @@ class LastReading:
             if not tasks.listings:  # no task has written the files anew, so an earlier alteration is still there
                 is_altered |= old.is_altered
             manifest = new_manifest(earlier or {}, tree, tasks, own, intact)
-            digest = old.manifest if manifest == earlier else self._store_manifest(manifest, transaction)
+            digest = old.manifest if manifest == earlier else store_manifest(view.codec, manifest, transaction)
             if tasks.are_all and not (tasks.listed or tasks.below):  # no task manages the files any more
                 digest = ""
             reading = reading._replace(manifest=digest, is_altered=is_altered)
@@ -418,13 +417,6 @@ class LastReading:
         if self._has_acted and (key in self._ran or key in self.intact):
             secret = self._secrets.markers_of(entry, answer.observed.get(key), own)
         return replace(entry, reading=reading.text, override=override, secret=secret)
-
-    def _store_manifest(self, manifest: Manifest, transaction: Transaction) -> str:
-        """Add `manifest` to `transaction` as a blob, and return its digest."""
-        data = json.dumps(manifest, separators=(",", ":"), sort_keys=True).encode()
-        digest, blob = self._ledger.codec.content(data)
-        transaction.blobs[digest] = blob
-        return digest
 
 
 def _former_values(resource: Resource) -> Attributes:

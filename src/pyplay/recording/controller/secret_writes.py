@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Document, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.recording.controller.reported_changes import OwnChanges
+    from pyplay.recording.controller.new_readings import OwnChanges
     from pyplay.run.project import Project
     from pyplay.tasks.contract.messages import TaskResult
 

@@ -1,27 +1,22 @@
-"""Record the trees that `synchronize` has sent to a host from another machine.
-
-They have no entry and no manifest, so drift can only count them as not probed.
-"""
+"""Record the trees that `synchronize` has sent to a host from another machine (see `HostRecord.trees`)."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.calls.transfers import is_transfer
-from pyplay.ledger.documents import TREES
+from pyplay.ledger.host_records import Edit, HostRecord, edit_records
 from pyplay.plan.model.steps import Verdict
-from pyplay.recording.controller.host_documents import HostDocuments, documents_of_stacks
 from pyplay.recording.worker.attachments import steps_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator
+    from collections.abc import Callable, Collection
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.tasks.contract.messages import TaskResult
 
 _SECRET = "(secret)"  # noqa: S105  # shown in place of one
-_REASON = "rsync copied these files from another machine; run `pyplay plan` to check them"
 
 
 class UnreadTrees:
@@ -45,18 +40,15 @@ class UnreadTrees:
                 self._trees[result.host][str(args.get("dest"))] = step.name
 
     def record(self, finished: Collection[str], mask: Callable[[str], str]) -> None:
-        """Write the trees. The hosts that have `finished` the whole playbook lose all others. Raises LedgerError."""
+        """Write `edit`. Raises LedgerError."""
+        edit_records(self._ledger, self._stack, self.edit(finished, mask))
 
-        def new_body(host: str, old: dict[str, str] | None) -> dict[str, str]:
-            kept = {} if host in finished else old or {}
-            return kept | {mask(dest): mask(task) for dest, task in self._trees.get(host, {}).items()}
+    def edit(self, finished: Collection[str], mask: Callable[[str], str]) -> Edit:
+        """Return the edit that adds the trees. The hosts that have `finished` the whole playbook lose all others."""
 
-        HostDocuments(self._ledger, TREES, self._stack).write({*self._trees, *finished}, new_body)
+        def with_trees(record: HostRecord) -> HostRecord:
+            trees = {} if record.host in finished else dict(record.trees)
+            trees |= {mask(dest): mask(task) for dest, task in self._trees.get(record.host, {}).items()}
+            return record._replace(trees=tuple(trees.items()))
 
-
-def unread_trees(ledger: Ledger, stack: str | None) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield each host with a tree of `stack`, or of any stack, and that tree as `pyplay drift` lists it."""
-    for owner, host, trees in documents_of_stacks(ledger, TREES, stack):
-        for dest, task in trees.items():
-            names = {"scope": host, "kind": "tree", "id": dest, "tasks": [task], "for_hosts": [], "stacks": [owner]}
-            yield host, names | {"reason": _REASON, "missed": False}
+        return Edit({*self._trees, *finished}, with_trees)

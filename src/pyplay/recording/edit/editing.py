@@ -13,8 +13,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.documents import INTENT, MACHINE, update
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
+from pyplay.ledger.host_data import KINDS, Renaming, owner_of
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
 from pyplay.ledger.moves import move_of
@@ -22,7 +23,6 @@ from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.recording.controller.hidden_items import key_spellings, with_hidden_items
 from pyplay.recording.controller.opening import locks_of, record_key
-from pyplay.recording.controller.pending_handlers import move_pending
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -132,7 +132,6 @@ def move(project: Project, ledger: Ledger, old: str, new: str) -> None:
         if not moved.make_moves():
             hint = "run `pyplay ledger show '*'` to see the names"
             raise LedgerError.of("no-entry", f"'{old}' is not in the ledger", help=hint)
-        move_pending(ledger, [move_of(old, new)])
 
 
 def check_exists(ledger: Ledger) -> None:
@@ -172,22 +171,42 @@ def rebind(project: Project, ledger: Ledger, hosts: Sequence[str]) -> None:
         ledger.write(transaction)
 
 
-def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[LedgerEntry]:
-    """Delete the entries and intents that `patterns` select, and return them.
+def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[str]:
+    """Delete the entries and intents that `patterns` select, and return their keys for display.
 
-    With `--stack`, only that stack's claims are deleted, and an entry stays if other stacks still claim it.
+    A pattern such as `web1:*`, which selects all that a host can have, also deletes the host's documents. If there is
+    nothing else, the result has its name. With `--stack`, only that stack's claims and documents are deleted, and an
+    entry stays if other stacks still claim it.
     """
     stack = project.request.stack
     with locks_of(project, ledger, "ledger forget") as locks:
-        entries_to_forget = [*matching_entries(ledger, patterns, stack), *matching_intents(ledger, patterns, stack)]
-        check_each_matches(entries_to_forget, patterns)
-        scopes = {entry.key.scope for entry in entries_to_forget}
-        locks.take(set(map(scope_lock, scopes)))
+        entries = [*matching_entries(ledger, patterns, stack), *matching_intents(ledger, patterns, stack)]
+        scopes = {entry.key.scope for entry in entries}
+        known = scopes | _hosts_with_documents(ledger, stack)
+        hosts_by_pattern = {pattern: {host for host in known if _names_host(pattern, host)} for pattern in patterns}
+        check_each_matches(entries, [pattern for pattern in patterns if not hosts_by_pattern[pattern]])
+        hosts = set[str]().union(*hosts_by_pattern.values())
+        locks.take(set(map(scope_lock, scopes | hosts)))
         transaction = Transaction(durable=True)
         for scope in scopes:
             _forget_in(ledger, scope, patterns, stack, transaction)
         ledger.write(transaction)
-    return entries_to_forget
+        if hosts:
+            forgetting = Renaming(ledger, forgotten=hosts, forgotten_in=stack)
+            update(ledger, lambda: forgetting.transaction(ledger.documents_of_kinds(KINDS)))
+    return [*(str(entry.shown) for entry in entries), *sorted(hosts - scopes)]
+
+
+def _names_host(pattern: str, host: str) -> bool:
+    """Whether `pattern` matches every key that `host` can have."""
+    return pattern.endswith("*") and matches_pattern(f"{host}:", pattern)
+
+
+def _hosts_with_documents(ledger: Ledger, stack: str | None) -> set[str]:
+    """Return the hosts that have a document of `stack`, or any document."""
+    names = {(document.kind, document.name) for document in ledger.documents_of_kinds(KINDS)}
+    everybody = Renaming(ledger, forgotten={owner_of(*name)[1] for name in names} - {""}, forgotten_in=stack)
+    return {owner_of(*name)[1] for name in names if everybody.name(*name) is None}
 
 
 def _forget_in(

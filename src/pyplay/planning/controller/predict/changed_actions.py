@@ -26,9 +26,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.language.playbook.model import Task
+    from pyplay.ledger.host_records import Action
     from pyplay.plan.model.steps import Plan, Step
     from pyplay.planning.controller.predict.guards import Guards
-    from pyplay.recording.controller.applied_actions import Action, AppliedActions
+    from pyplay.recording.controller.applied_actions import AppliedActions
     from pyplay.run.project import Project
 
 # An action is the same as one in the last apply if these fields are, in this order. So a task may be renamed or

@@ -25,6 +25,7 @@ from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreach
 from pyplay.calls.direct_mode import DirectAccess
 from pyplay.calls.examine import Terms, examine, is_world_readable
 from pyplay.calls.protocol import observing_call
+from pyplay.inspection.by_name import read_by_name
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_other_machine, is_reached
@@ -37,7 +38,7 @@ from pyplay.planning.worker.apply.observations import (
     Observation,
     may_follow_other_hosts,
     observations_of,
-    planned_contents_of,
+    read_options_of,
 )
 from pyplay.planning.worker.apply.rereads import repeats
 from pyplay.planning.worker.apply.task_checks import call_of
@@ -61,7 +62,6 @@ if TYPE_CHECKING:
     from pyplay.tasks.task_run import TaskRun
 
 _CANNOT_PROBE = (AuthorError, BecomeError, HostUnreachable, RunnerError)
-_MAX_PER_CALL = 10_000
 _MAX_DIFFS = 3
 
 
@@ -290,7 +290,8 @@ class ComparisonRun:
         machine, remote, observations = login
         # A resource with an `endpoint` is on a server or in a cloud, where only its own module can read it.
         on_machine = [observation for observation in observations if not observation.resource.endpoint]
-        read_by_name, machine_identity = await self._read_by_name(remote, on_machine)
+        options = read_options_of(on_machine, self._terms.planned_at)
+        by_name, _trees, machine_identity = await read_by_name(remote, options, identify=True)
         if machine_identity:
             self._identities[machine] = machine_identity
         if not self._is_planned_machine(machine, machine_identity):
@@ -303,8 +304,8 @@ class ComparisonRun:
             resource_id = observation.resource.id
             if observation.step.probes and observation.call.binding != machine_identity.get("binding"):
                 continue  # the plan has probed another machine: a task has yet to set the address
-            if resource_id in read_by_name and not observation.resource.endpoint:
-                current = read_by_name[resource_id]
+            if resource_id in by_name and not observation.resource.endpoint:
+                current = by_name[resource_id]
                 differences = observation.differences_from(current, strict=strict)
             elif observation.resource.change is Change.READ or observation.call.failed or not observation.step.route:
                 continue  # the planned call is not repeated here, so the task's own check must do
@@ -335,27 +336,6 @@ class ComparisonRun:
         if step.scope not in ("", CONTROLLER):
             lines = [f"on {step.scope}, {lines[0]}", *lines[1:]]
         return _mismatch_of(step, lines)
-
-    async def _read_by_name(
-        self, remote: TaskRemote, observations: Sequence[Observation]
-    ) -> tuple[dict[ResourceId, Resource], Mapping[str, Any]]:
-        """Return those of the resources that can be read by name, and the identity of the machine that answered."""
-        read_requests: defaultdict[ResourceId, dict[str, Any]] = defaultdict(lambda: {"content": False})
-        for observation in observations:
-            request = read_requests[observation.resource.id]
-            if "content" in (observation.state or ()):  # a file is hashed only if the plan has a digest to compare
-                request["content"] = True
-            if inventory := planned_contents_of(observation.resource, self._terms.planned_at):
-                request["inventory"] = inventory
-        resource_ids = list(read_requests)
-        resources: dict[ResourceId, Resource] = {}
-        machine_identity: JsonObject = {}
-        for start in range(0, len(resource_ids), _MAX_PER_CALL):
-            module, args = observing_call(resource_ids[start : start + _MAX_PER_CALL], read_requests)
-            finding = await examine(remote, module, args, Terms(identify=True))
-            resources.update((resource.id, resource) for resource in finding.resources)
-            machine_identity = finding.machine
-        return resources, machine_identity
 
     async def _probe_again(self, observation: Observation) -> Mapping[ResourceId, Resource]:
         """Repeat the planned call in check mode, and return its resources. There are none if it fails."""

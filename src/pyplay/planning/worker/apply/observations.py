@@ -18,9 +18,9 @@ from pyplay.plan.model.steps import Verdict
 from pyplay.plan.render.contradictions import added_lines, state_differences
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping
 
-    from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.plan.model.steps import Call, HostPlan, Step
 
 _EXISTS = "exists"  # the only attribute of a path that decides whether a command runs
@@ -104,6 +104,18 @@ def _is_comparable(step: Step, resource: Resource) -> bool:
 def is_removed_by_force(step: Step, resource: Resource) -> bool:
     """Whether the task removes the path `resource` whatever it holds by then."""
     return resource.id.kind == "path" and resource.after is None and bool(step.lifecycle.get(FORCE_DESTROY))
+
+
+def read_options_of(observations: Iterable[Observation], planned_at: float) -> dict[ResourceId, dict[str, Any]]:
+    """Return what to read of each resource, to compare it with `observations`. The plan is from `planned_at`."""
+    options: dict[ResourceId, dict[str, Any]] = {}
+    for observation in observations:
+        own = options.setdefault(observation.resource.id, {"content": False})
+        if "content" in (observation.state or ()):  # a file is hashed only if the plan has a digest to compare
+            own["content"] = True
+        if inventory := planned_contents_of(observation.resource, planned_at):
+            own["inventory"] = inventory
+    return options
 
 
 def planned_contents_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | None:
