@@ -89,7 +89,7 @@ def test_a_plain_run_follows_moves_and_waits_for_no_lock(pyplay: Any) -> None:
         assert ([claim.stack for claim in entry.claims], entry.version) == (["site.yml"], 2), "only the move writes"
 
 
-@pytest.mark.parametrize("listing", ["list", "runs", "unlock"])
+@pytest.mark.parametrize("listing", ["ledger list", "runs applied", "ledger unlock"])
 def test_a_listing_says_that_its_workspace_does_not_exist(pyplay: Any, listing: str) -> None:
-    done = pyplay("ledger", listing, "--workspace", "typo")
+    done = pyplay(*listing.split(), "--workspace", "typo")
     assert (done.code, done.out, "the workspace typo does not exist" in done.err) == (1, "", True)

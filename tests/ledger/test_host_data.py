@@ -1,0 +1,205 @@
+"""Renaming or forgetting a host leaves none of its data behind. The checks search all rows, and know no feature."""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+from contextlib import closing
+
+import pytest
+from ledger_rows import KEY, ledger_at, machine_identity, report, with_claim
+from pretended_hosts import pretend_hosts
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger import documents, intents, machines
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.host_data import KINDS, Renaming
+from pyplay.ledger.host_records import Action, CommandPath, Edit, edit_records
+from pyplay.ledger.model import Document, Key, Observation, Transaction
+from pyplay.ledger.moves import Move
+from pyplay.ledger.secret_runs import with_secret_run, with_stack_checked
+from pyplay.ledger.store import dump
+from pyplay.ledger.store.moved import MovedLedger
+from pyplay.ledger.writer import Writer
+from pyplay.run.resume.pending_handlers import name_digest
+
+HISTORY = {documents.RUN, documents.MOVES, documents.APPLIED}
+WITHOUT_HOSTS = {
+    documents.PROJECTS,
+    documents.SOURCES,
+    documents.READS,
+    documents.TASKS,
+    documents.KEY,
+    documents.SECRETS,
+}
+APPLY = ("apply", "site.yml", "--auto-approve")
+
+
+def test_each_kind_of_document_says_whether_it_names_hosts():
+    kinds = {value for name, value in vars(documents).items() if name.isupper() and isinstance(value, str)}
+    assert kinds == {*KINDS, *HISTORY, *WITHOUT_HOSTS}
+
+
+def rows_of(ledger):
+    """Return the entries and the documents other than history as text, with encrypted documents decrypted."""
+    backup = io.StringIO()
+    dump.pull(ledger, backup)
+    rows = []
+    for row in map(json.loads, backup.getvalue().splitlines()):
+        if row.get("table") == "entries" or (row.get("table") == "documents" and row["kind"] not in HISTORY):
+            if row["kind"] == documents.OBSERVED:
+                row["body"] = ledger.codec.decrypt(row["body"])
+            if row["kind"] == documents.MACHINE:  # its address is no name, and stays
+                row["body"]["words"] = None
+            rows.append((row["kind"], dumps({**row, "version": None})))
+    return rows
+
+
+def kinds_naming(ledger, *names):
+    pattern = "|".join(map(re.escape, names))
+    return {kind for kind, text in rows_of(ledger) if re.search(pattern, text)}
+
+
+def fill(ledger, host):
+    """Give `host` a document of every kind."""
+    file = Key(host, "path", "/etc/app.conf")
+    Writer(ledger, "run").write([report("Configure", None, {}, file)])
+    first = machines.updated(None, machine_identity("first", address="10.0.0.1"))
+    ledger.write(Transaction(put=[Document(documents.MACHINE, host, first)]))
+    seen = machine_identity("second", address="10.0.0.1")
+    ledger.write(machines.recording_transaction(ledger, {host: seen}))  # this sets the entry aside
+    created = with_claim(report("Configure", None, {}, file), binding=seen["binding"])
+    Writer(ledger, "run").write([created, replace(created, observation=Observation.OTHER_EFFECTS)])
+    intents.add(ledger, [created], "run")
+    ledger.write(Transaction(put=[*with_secret_run(ledger, [host])]))
+    ledger.write(Transaction(put=[*with_stack_checked(ledger, host, "site.yml", ())]))
+    action = Action("Drain", "Drain", host, "", is_one_time=False)
+    path = CommandPath("site.yml", host, host, "{}", "Build", "creates", "/srv/built")
+    edit_records(ledger, "site.yml", Edit([host], lambda each: each._replace(actions=(action,), command_paths=(path,))))
+    name = dumps(["site.yml", host])
+    read_records = [{"host": host, "run": "run", "claims": [1]}]
+    others = [
+        Document(documents.PENDING, name_digest("site.yml") + host, {"handler": "notifier"}),
+        Document(documents.RENEWALS, name, read_records),
+        Document(documents.SUPERSEDED, "run", {name: read_records}),
+        Document(documents.WANTED, "site.yml", {host: {"latest": ["run", 1, []], "earlier": {}}}),
+        Document(documents.ACTION_HOSTS, "site.yml", [["Bootstrap", host]]),
+    ]
+    ledger.write(Transaction(put=[*others]))
+    assert kinds_naming(ledger, host) == {*KINDS, "path"}
+
+
+def test_a_renamed_host_has_all_its_data_and_the_view_shows_it_beforehand(ledger):
+    fill(ledger, "old-host")
+    view = MovedLedger(ledger, [Move("host", "old-host", "new-host")])
+    serial = ledger.serial()
+    listed = [document for kind in KINDS for document in view.documents(kind)]
+    by_name = [view.document(document.kind, document.name) for document in listed]
+    assert ledger.serial() == serial
+    assert view.make_moves()
+    assert (kinds_naming(ledger, "old-host"), kinds_naming(ledger, "new-host")) == (set(), {*KINDS, "path"})
+    stored = [document for kind in KINDS for document in ledger.documents(kind)]
+    for seen, document in zip([*listed, *by_name], stored * 2, strict=True):
+        assert seen.name == document.name
+        assert dumps(seen.body) == dumps(document.body) or seen.kind == documents.OBSERVED  # it is encrypted again
+        assert seen.version == document.version or seen.kind == documents.INTENT  # its first version is random
+    assert not MovedLedger(ledger, [Move("host", "old-host", "new-host")]).make_moves()
+
+
+def test_a_renamed_stack_has_all_its_data(ledger):
+    fill(ledger, "web1")
+    before = kinds_naming(ledger, "site.yml", name_digest("site.yml"))
+    assert MovedLedger(ledger, [Move("stack", "site.yml", "all.yml")]).make_moves()
+    assert kinds_naming(ledger, "site.yml", name_digest("site.yml")) == set()
+    assert kinds_naming(ledger, "all.yml", name_digest("all.yml")) == before - {documents.SECRET_RUNS}
+
+
+def test_a_rename_adds_to_the_pending_work_of_the_new_name(ledger):
+    prefix = name_digest("site.yml")
+    ledger.write(Transaction(put=[Document(documents.PENDING, prefix + host, {host: ""}) for host in ("old", "new")]))
+    MovedLedger(ledger, [Move("host", "old", "new")]).make_moves()
+    [document] = ledger.documents(documents.PENDING)
+    assert (document.name, document.body) == (prefix + "new", {"old": "", "new": ""})
+
+
+@pytest.mark.parametrize(
+    ("host", "stack", "left"),
+    [
+        pytest.param("web1", None, {documents.ACTION_HOSTS}, id="all stacks"),
+        pytest.param(
+            "web1",
+            "site.yml",
+            {
+                documents.ACTION_HOSTS,
+                documents.MACHINE,
+                documents.VOID,
+                documents.INTENT,
+                documents.OBSERVED,
+                documents.SECRET_RUNS,
+            },
+            id="one stack",
+        ),
+        pytest.param("web1", "other.yml", set(KINDS), id="another stack"),
+        pytest.param("web", None, set(KINDS), id="another host"),
+    ],
+)
+def test_what_a_forgotten_host_leaves(ledger, host, stack, left):
+    fill(ledger, "web1")
+    ledger.write(Renaming(ledger, forgotten=[host], forgotten_in=stack).transaction(ledger.documents_of_kinds(KINDS)))
+    assert kinds_naming(ledger, "web1") == {*left, "path"}
+
+
+@pytest.fixture
+def applied(pyplay):
+    """The ledger after applies that have used many features on web1 and web2, and have left a handler pending."""
+    pretend_hosts(pyplay, 2)
+    pyplay.write({"etc/empty": ""})
+    pyplay.environ |= {"PYPLAY_WATCHED_DIRECTORIES": f"{pyplay.root}/etc", "PYPLAY_KEY": KEY}
+    own = f"{pyplay.root}/etc/{{{{ number }}}}"
+    tasks = [
+        {
+            "name": "Configure",
+            "copy": {"dest": f"{own}.conf", "content": "{{ release | default(1) }}"},
+            "notify": "Reload",
+        },
+        {"name": "Build", "shell": f"echo built > {own}.built", "args": {"creates": f"{own}.built"}},
+        {"name": "Log in", "command": "true", "no_log": True},
+    ]
+    handlers = [{"name": "Reload", "command": "test {{ release | default(1) }} = 1"}]
+    play = {"hosts": "all", "gather_facts": False, "vars": {"number": "{{ inventory_hostname[-1] }}"}}
+    pyplay.write({"site.yml": json.dumps([play | {"tasks": tasks, "handlers": handlers}])})
+    assert (pyplay(*APPLY).code, pyplay(*APPLY, "-erelease=2").code) == (0, 2)
+    with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
+        assert kinds_naming(ledger, "web1") >= KINDS.keys() - {documents.VOID, documents.INTENT, documents.ACTION_HOSTS}
+        yield ledger
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_declared", [False, True], ids=["ledger mv", "moved"])
+def test_nothing_stays_under_the_old_name_after_real_applies(pyplay, applied, is_declared):
+    pyplay.write({"hosts": (pyplay.root / "hosts").read_text().replace("web1", "www1")})
+    if is_declared:
+        [play] = json.loads((pyplay.root / "site.yml").read_text())
+        pyplay.write({"site.yml": json.dumps([play | {"moved": [{"from": "host:web1", "to": "host:www1"}]}])})
+    else:
+        assert pyplay("ledger", "mv", "host:web1", "host:www1").code == 0
+    plan = pyplay("plan", "site.yml", "-erelease=2").out
+    assert ("www1" in plan, "web1" in plan, "Reload" in plan, "Log in" in plan) == (True, False, True, False), plan
+    assert pyplay(*APPLY).code == 0
+    assert kinds_naming(applied, "web1") == set()
+    (pyplay.root / "etc/1.built").unlink()
+    assert [each["id"] for each in json.loads(pyplay("drift", "--json").out)["hosts"]["www1"]["drifted"]] == [
+        f"{pyplay.root}/etc/1.built"
+    ]
+
+
+@pytest.mark.long
+def test_only_a_pattern_for_the_whole_host_forgets_its_documents(pyplay, applied):
+    of_other_host = kinds_naming(applied, "web2")
+    assert pyplay("ledger", "forget", "web1:path:*").code == 0
+    assert documents.PENDING in kinds_naming(applied, "web1")
+    assert pyplay("ledger", "forget", "web1:*", "--stack", "other.yml").code == 1
+    assert pyplay("ledger", "forget", "web1:*").out == "Forgot web1\n"
+    assert (kinds_naming(applied, "web1"), kinds_naming(applied, "web2")) == (set(), of_other_host)
+    assert pyplay("ledger", "forget", "web1:*").code == 1
