@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
+    from collections.abc import Iterable
 
     from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.resources.model import Attributes
@@ -36,7 +36,7 @@ class Difference(NamedTuple):
 class Override:
     """The differences of a resource that are no drift. `LedgerEntry.override` has a keyed digest of each.
 
-    A digest that ends with `!` is of a difference that a command has made on purpose. It is drift if that one is gone.
+    Release 0.7 added `!` to the digest of a difference that a command had made on purpose. It is drift if that is gone.
     """
 
     def __init__(self, text: str, codec: RowCodec) -> None:
@@ -45,18 +45,13 @@ class Override:
         self._needed = {word[:-1] for word in text.split() if word.endswith("!")}
 
     @staticmethod
-    def text(codec: RowCodec, differences: Iterable[Difference], needed: Collection[Difference] = ()) -> str:
-        """Return what the ledger stores for `differences`. Those that are `needed` get a `!`."""
-        words = [_digest(codec, each) + ("!" if each in needed else "") for each in differences]
-        return " ".join(sorted(words))
+    def text(codec: RowCodec, differences: Iterable[Difference]) -> str:
+        """Return what the ledger stores for `differences`."""
+        return " ".join(sorted(_digest(codec, each) for each in differences))
 
     def has(self, difference: Difference) -> bool:
         """Whether `difference` is no drift."""
         return _digest(self._codec, difference) in self._all
-
-    def needs(self, difference: Difference) -> bool:
-        """Whether the loss of `difference` would be drift."""
-        return _digest(self._codec, difference) in self._needed
 
     def is_intact(self, differences: Iterable[Difference]) -> bool:
         """Whether all those with a `!` are still among `differences`."""

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.state import timed_name
+from pyplay.language.playbook.addresses import spellings, with_hidden_keys
 from pyplay.ledger.documents import MACHINE, MOVES, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.host_data import KINDS, Renaming
@@ -36,6 +37,7 @@ class MovedLedger(Ledger):
 
     def __init__(self, stored: Ledger, moves: Sequence[Move]) -> None:
         super().__init__(stored.database, stored.workspace, stored.codec)
+        moves = _with_hidden_items(stored, moves)
         self._stored = stored
         self._moves = moves
         self._renaming = Renaming(stored, moves)
@@ -159,3 +161,19 @@ class MovedLedger(Ledger):
             replace(item, version=item.version - 1) for item in entries.values() if item != stored.get(item.key)
         )
         return transaction
+
+
+def _with_hidden_items(ledger: Ledger, moves: Sequence[Move]) -> list[Move]:
+    """Return `moves`, and for each move of an address those that apply if its loop items are hidden.
+
+    A user selects an item by its name, as in `Each[shop] > block > Schema`. If the item must not be shown, the ledger
+    has a keyed digest in place of `shop`; see `language.playbook.addresses`.
+    """
+    digest = ledger.codec.item_digest
+    all_moves: list[Move] = []
+    for move in moves:
+        all_moves.append(move)
+        if move.kind == "address":
+            hidden_forms = spellings(move.old, digest)[1:]
+            all_moves += [Move("address", old, with_hidden_keys(move.new, digest)) for old in hidden_forms]
+    return all_moves

@@ -27,7 +27,6 @@ from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.projects import check_project
 from pyplay.ledger.store.sql import Ledger, connect
-from pyplay.recording.controller.hidden_items import with_hidden_items
 from pyplay.report.shown import printable
 from pyplay.run.console import write_err
 
@@ -75,7 +74,7 @@ def _with_moves(project: Project, ledger: Ledger) -> Ledger:
             check_project(ledger, move.old, project_of(project), hint)
     from pyplay.ledger.store.moved import MovedLedger  # noqa: PLC0415  # few playbooks have moves
 
-    return MovedLedger(ledger, with_hidden_items(ledger, moves))
+    return MovedLedger(ledger, moves)
 
 
 def _moves(project: Project) -> list[Move]:

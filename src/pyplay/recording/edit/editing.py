@@ -12,6 +12,7 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.language.playbook.addresses import spellings
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE, update
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
@@ -21,7 +22,6 @@ from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
-from pyplay.recording.controller.hidden_items import key_spellings, with_hidden_items
 from pyplay.recording.controller.opening import locks_of, record_key
 
 if TYPE_CHECKING:
@@ -61,7 +61,8 @@ def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None 
 
 def as_stored(ledger: Ledger, pattern: str) -> str:
     """Return `pattern` with digests for the loop items that it names, if the ledger hides those."""
-    forms = key_spellings(ledger, pattern)
+    has_address = "data:" in pattern  # only the key of a `data` resource has one
+    forms = spellings(pattern, ledger.codec.item_digest) if has_address else [pattern]
     if len(forms) == 1:
         return pattern
     return next((form for form in forms if any(matching_entries(ledger, [form]))), pattern)
@@ -125,7 +126,7 @@ def untaint(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[L
 
 def move(project: Project, ledger: Ledger, old: str, new: str) -> None:
     """Rename `old` to `new`; see `ledger.moves`. Raises AuthorError."""
-    moved = MovedLedger(ledger, with_hidden_items(ledger, [move_of(old, new)]))
+    moved = MovedLedger(ledger, [move_of(old, new)])
     with locks_of(project, ledger, "ledger mv") as locks:
         has_workspace = bool(ledger.lineage())  # a workspace gets that id with its first write
         locks.take([WORKSPACE] if has_workspace else ())
