@@ -30,8 +30,16 @@ from pathlib import Path
 import start_client
 
 PYPLAY = (sys.executable, "-m", "pyplay")
-_PACKAGES = "base cli commands executor galaxy language ledger planning plugins report run scheduler tasks transport"
-_NOT_FOR_IMPORT = {"netconf", "rpcs", "match_process", "postgres", "cluster"}  # a script; extras
+_PACKAGES = "base cli commands executor galaxy language ledger planning removal lifecycle recording inspection calls plan plugins report run scheduler tasks transport"
+_NOT_FOR_IMPORT = {
+    "netconf",
+    "rpcs",
+    "match_process",
+    "postgres",
+    "postgres_connection",
+    "postgres_text",
+    "cluster",
+}  # a script; extras
 _lock = threading.Lock()
 _IS_COLD = bool(os.environ.get("PYPLAY_COLD_STARTS"))
 

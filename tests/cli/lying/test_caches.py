@@ -57,7 +57,8 @@ def test_the_inventory_command_shows_cached_facts_as_a_run_sees_them(pyplay: Com
     listed = json.loads(pyplay("inventory", "-ihosts", "--list", **CACHE).out)["_meta"]["hostvars"]["web"]
     assert listed["fresh"] == {"__ansible_unsafe": "host"}, "a fact must not become a template"
     assert shown("-eansible_kernel=7")["ansible_kernel"] == "7"
-    assert shown("--export") == shown(ANSIBLE_INJECT_FACT_VARS="0") == {"listed": "user", "ansible_kernel": 5}
+    assert shown("--export") == {"listed": "user", "ansible_kernel": 5}
+    assert shown(ANSIBLE_INJECT_FACT_VARS="0") == {"listed": "user", "ansible_kernel": 5, "ansible_local": {}}
 
 
 def test_an_inventory_plugin_never_gets_the_facts_of_a_host_named_like_its_key(tmp_path: Path) -> None:

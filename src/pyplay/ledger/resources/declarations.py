@@ -37,7 +37,7 @@ FILE = "resources.yml"
 TOP_KEY = "pyplay_resources"
 """The top-level key of `resources.yml`. It distinguishes the file from a playbook or manifest of the same name."""
 
-_LIKE_TOP_KEY = r"(?i:pyplay[-_. ]?res+ources?)"
+_LIKE_TOP_KEY = r"(?i:pyplay(?:[-_. ])?res+ources?)"
 _THIS_MACHINE = re.compile(r"$|/|unix:|(\w+://)?(localhost|127\.0\.0\.1|::1)(:\d+)?$")
 
 
