@@ -215,7 +215,7 @@ PLACES = [
     Place("old runs and stored journals of the history", OURS, "run/history/database.py run/history/journal.py",
           "test_old_runs_are_dropped_by_age_and_size"),
     Place("checkpoints that are used, obsolete or expired, and pending handlers that have run", OURS,
-          "run/resume/checkpoint.py run/resume/checkpoint_files.py run/resume/pending_files.py run/resume/progress_log.py",
+          "run/resume/checkpoint.py run/resume/checkpoint_files.py run/pending_work/files.py run/resume/progress_log.py",
           "test_checkpoints_expire_and_yield_to_a_successful_run"),
     Place("a playset's snapshots", OURS, "playset/snapshots.py", remove_snapshots),
     Place("a playset's old logs and git mirrors", OURS, "playset/sync/syncer.py", "test_only_old_and_unused_files_are_cleaned_up"),

@@ -16,9 +16,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from pyplay.run.console import Console
+    from pyplay.run.pending_work.store import LedgerBackend
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
-    from pyplay.run.resume.pending_store import PendingStore
     from pyplay.run.runs import Observing, Tracking
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.run_mode import RunMode
@@ -37,7 +37,7 @@ def run(request: RunRequest, caller: Caller) -> int:
 def _run(project: Project, console: Console) -> int:
     playbooks = load(project)
     return run_loaded(
-        project, console, playbooks, partial(tracked, project, console, playbooks, handlers_of_applies(project))
+        project, console, playbooks, partial(tracked, project, console, playbooks, work_in_ledger(project))
     )
 
 
@@ -73,10 +73,10 @@ def observing_of(project: Project) -> Observing:
     return partial(noting_secrets, project, None)
 
 
-def handlers_of_applies(project: Project) -> PendingStore | None:
-    """Return the handlers that applies have left pending, if there is a ledger."""
+def work_in_ledger(project: Project) -> LedgerBackend | None:
+    """Return the work that applies have left pending, if there is a ledger."""
     if not project.has_ledger():
         return None
-    from pyplay.recording.controller.handlers_of_applies import OptionalLedgerHandlers  # noqa: PLC0415  # only beside a ledger
+    from pyplay.commands.unrecorded import OptionalLedgerWork  # noqa: PLC0415  # only beside a ledger
 
-    return OptionalLedgerHandlers(project)
+    return OptionalLedgerWork(project)

@@ -271,6 +271,7 @@ def carry_out(
     from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
     from pyplay.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
     from pyplay.planning.controller.apply.run_apply import apply_plan  # noqa: PLC0415
+    from pyplay.planning.controller.apply.summary import warn_of_new_hosts  # noqa: PLC0415
     from pyplay.planning.worker.apply.task_checks import ApplyOptions  # noqa: PLC0415
 
     options = ApplyOptions(
@@ -309,15 +310,19 @@ def carry_out(
                 inputs=inputs_digest(proposal),
                 fingerprint=proposal.fingerprint,
             )
-            if code == 0 and plan.ledger is not None and (plan.orphans.unwanted or plan.orphans.has_work):
-                # No task looks at a resource that was pruned or superseded, so none ends its drift in the status.
-                from pyplay.commands.drift import check_drift_again  # noqa: PLC0415
-                from pyplay.recording.controller.opening import open_ledger  # noqa: PLC0415
-
-                with closing(open_ledger(project)) as ledger:
-                    check_drift_again(project, console, ledger, plan.ledger.stack, plan.hosts)
+            if code == 0:
+                _check_removed_for_drift(project, console, plan)
         if options.is_saved and code != INTERRUPTED:
-            from pyplay.planning.controller.apply.new_hosts import warn_of_new_hosts  # noqa: PLC0415
-
             warn_of_new_hosts(project, plan)
         return code
+
+
+def _check_removed_for_drift(project: Project, console: Console, plan: Plan) -> None:
+    """Update the drift in the status. No task looks at a resource that was pruned or superseded, so none ends it."""
+    if plan.ledger is None or not (plan.orphans.unwanted or plan.orphans.has_work):
+        return
+    from pyplay.commands.drift import check_drift_again  # noqa: PLC0415
+    from pyplay.recording.controller.opening import open_ledger  # noqa: PLC0415
+
+    with closing(open_ledger(project)) as ledger:
+        check_drift_again(project, console, ledger, plan.ledger.stack, plan.hosts)

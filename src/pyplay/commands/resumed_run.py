@@ -12,7 +12,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.vault import VaultSecrets
 from pyplay.commands.later_changes import risks_of_later_runs
 from pyplay.commands.loading import load
-from pyplay.commands.plain_run import handlers_of_applies, run_loaded
+from pyplay.commands.plain_run import run_loaded, work_in_ledger
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.plan.file.overrides import absolute, request_of
 from pyplay.run.extra_vars import parse_extra_vars
@@ -109,7 +109,7 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
     def replaying(context: RunContext) -> Generator[RunContext]:
         replay = Replay(project, playbooks, context, checkpoint, choices)
         file.claim()
-        with concluding(replay, console, handlers_of_applies(project), checkpoint):
+        with concluding(replay, console, work_in_ledger(project), checkpoint):
             yield replay.scheduler_context()
 
     console.remark(f"Resuming run {file.run_id} of {', '.join(project.request.playbooks)}")

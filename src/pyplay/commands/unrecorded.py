@@ -1,13 +1,25 @@
-"""Warn when a plain run changes a stack that the ledger knows. The ledger will take those changes for drift."""
+"""What a regular run does beside a ledger that does not record it.
+
+It warns if it changes a stack that the ledger knows, because the ledger will take those changes for drift. And it uses
+the pending work in the ledger: if an apply failed before "Restart nginx", `pyplay site.yml` can run that handler too.
+
+A regular run must work even if the ledger's server is down. So it waits only briefly, and at most warns.
+"""
 
 from __future__ import annotations
 
 from contextlib import closing, contextmanager
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.locks import busy_warning
+from pyplay.ledger.projects import has_resources, other_projects
+from pyplay.recording.controller.hosts import hosts_of
+from pyplay.recording.controller.opening import open_ledger, project_of, stack_of
+from pyplay.recording.controller.pending_work import LedgerWork
 from pyplay.recording.controller.used_secrets import noting_secrets
 from pyplay.run.timeouts import without_hanging
 from pyplay.scheduler.forwarding import ForwardingObserver
@@ -16,6 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
 
     from pyplay.language.playbook.model import Task
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.iterator import PlayIterator
@@ -52,14 +65,57 @@ def warning_of_unrecorded(project: Project, observer: Observer) -> Generator[Obs
 
 def _known_stack(project: Project) -> str:
     """Return the run's stack if the ledger can be read and has resources of it, and otherwise ""."""
-    from pyplay.ledger.projects import has_resources  # noqa: PLC0415  # only a run that changes something reads it
-    from pyplay.recording.controller.opening import open_ledger, stack_of  # noqa: PLC0415
 
     def find() -> str:
-        with closing(open_ledger(project)) as ledger:
-            return stack if has_resources(ledger, stack := stack_of(project)) else ""
+        with _opened(project) as (ledger, stack):
+            return stack if has_resources(ledger, stack) else ""
 
     try:
         return without_hanging(project, project.settings.ledger_url, find)
     except AuthorError:
         return ""
+
+
+class OptionalLedgerWork(LedgerWork):
+    """Opens the ledger only to read or write. One that cannot be used does not stop the run."""
+
+    def __init__(self, project: Project) -> None:
+        super().__init__(project, partial(_opened, project))
+
+    def _read(self) -> dict[str, dict[str, str]]:
+        project = self._project
+        try:
+            pending = without_hanging(project, project.settings.ledger_url, self._read_if_ours)
+        except AuthorError as error:
+            if project.request.run_pending_handlers or project.settings.run_pending_handlers:
+                self._warn(f"cannot read the pending handlers of earlier applies: {error}")
+            return {}
+        busy = hosts_of(project) & self.running.keys() if self.running and not project.caller.core_form else ()
+        if holders := {host: self.running[host] for host in busy}:
+            project.warn(busy_warning(holders, "that command is still running, and may change the same resources"))
+        return pending
+
+    def _read_if_ours(self) -> dict[str, dict[str, str]]:
+        project = self._project
+        settings = project.settings
+        with _opened(project) as (ledger, stack):
+            pending = self._read_from(ledger, stack)
+            # In a shared ledger, another project may have a playbook of the same name. Its handlers are not ours.
+            may_be_namesake = pending and settings.ledger_url and not (project.request.stack or settings.stack)
+            return {} if may_be_namesake and other_projects(ledger, stack, project_of(project)) else pending
+
+    def _write(self) -> None:
+        """Clear the handlers that have run. If the run is killed before, they are at worst run once more."""
+        try:
+            without_hanging(self._project, self._project.settings.ledger_url, super()._write)
+        except AuthorError as error:
+            self._warn(f"handlers ran, but are still marked as pending in the ledger: {error}")
+
+    def _warn(self, message: str) -> None:
+        self._project.warn(Diagnostic("pending-handler", message, severity=Severity.WARNING))
+
+
+@contextmanager
+def _opened(project: Project) -> Generator[tuple[Ledger, str]]:
+    with closing(open_ledger(project)) as ledger:
+        yield ledger, stack_of(project)

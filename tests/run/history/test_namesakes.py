@@ -7,9 +7,9 @@ from recorded_runs import record
 from stopping_site import Site, gate, play
 
 from pyplay.run.history.origin import digest, playbook_identity
+from pyplay.run.history.pending_work import name_digest, name_key
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
-from pyplay.run.resume.pending_handlers import name_digest, name_key
 
 PLAIN, APPLY = ("--run-pending-handlers",), ("apply", "--auto-approve")
 CONFIGURE = {"copy": {"dest": "{{ inventory_file }}.conf", "content": ""}, "notify": "restart"}

@@ -404,8 +404,8 @@ def test_a_checkpoint_is_private_and_holds_no_password(site):
     (path,) = site.files("checkpoints")
     data = path.read_bytes()
     assert (path.stat().st_mode & 0o777, b"very-secret" in data, b"vault-password-1" in data) == (0o600, False, False)
-    for damaged, reason in (b'"progress",5,"AAAA', "damaged"), (b'"progress",6,"', "a newer version"):
-        path.write_bytes(data.replace(b'"progress",5,"', damaged, 1))
+    for damaged, reason in (b'"progress",6,"AAAA', "damaged"), (b'"progress",7,"', "a newer version"):
+        path.write_bytes(data.replace(b'"progress",6,"', damaged, 1))
         assert reason in site.refusal()
     path.write_bytes(data)
     shown = site.resume(path.name.partition(".")[0]).out

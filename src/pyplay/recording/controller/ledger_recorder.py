@@ -109,7 +109,7 @@ class LedgerRecorder(MachineTracker):
         reported: The keys of all resources that were reported.
         is_partial: Whether an apply has an option such as `--tags`.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
-        on_result: Called with each result.
+        result_listeners: Called with each result.
         before_closing: Called before intents are deleted. Until then, the intents stand for pending handlers.
         items_from: Gets a host, a task's id and a loop position. Returns the address and key of the items from there.
         awaited: The claims for the changes that async jobs with `poll: 0` are expected to make, by resource key.
@@ -156,7 +156,7 @@ class LedgerRecorder(MachineTracker):
 
         # Hooks, which the caller may set.
         self.on_waking: Callable[[], None] = lambda: None
-        self.on_result: Callable[[TaskResult], None] = lambda _result: None
+        self.result_listeners: Sequence[Callable[[TaskResult], None]] = ()
         self.before_closing: Callable[[], None] = lambda: None
         self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
 
@@ -190,7 +190,8 @@ class LedgerRecorder(MachineTracker):
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
         self.seen[result.host] += 0 if result.skipped else 1  # a host is listed even if it skips every task
         self.has_all_results &= not result.in_doubt
-        self.on_result(result)
+        for listener in self.result_listeners:
+            listener(result)
         if (notes := notes_of(result)) is None:
             return
         for name, identity in notes.machines:

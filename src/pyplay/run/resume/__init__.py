@@ -1,4 +1,4 @@
-"""Let a plain run that has stopped go on, and keep its pending handlers. `commands.resumed_run` is the command.
+"""Resume a regular run that has stopped. `commands.resumed_run` is the command.
 
 This package decides which tasks a host runs again, from the results that the stopped run has recorded.
 

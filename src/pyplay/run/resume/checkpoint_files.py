@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
+from pyplay.run.history.pending_work import name_digest
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project
@@ -95,6 +96,4 @@ def _keyed_digest(text: str) -> str:
 
 
 def _digest(text: str) -> str:
-    from pyplay.run.resume.pending_handlers import name_digest  # noqa: PLC0415  # it imports the scheduler
-
     return name_digest(text)

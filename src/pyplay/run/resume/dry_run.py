@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import Variables
     from pyplay.language.playbook.model import Play, Task
+    from pyplay.run.history.pending_work import PendingWork
     from pyplay.run.project import Project
     from pyplay.run.resume.cursor import Revision
     from pyplay.run.resume.model import Checkpoint, Step, StepKey
@@ -149,20 +150,14 @@ class Rehearsal(Replay):
         super().play_began(play, hosts)
         self._unfinished = [host for host in hosts if host in self.checkpoint.stops and not self.is_held(host)]
 
-    def _take_earlier_handlers(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
-        """Do nothing, so that only the real run warns about them."""
-
     def _pass_by(self, host: str, task: Task) -> None:
         if not self._is_live(host):
             self.edits.add(host, f"'{task.label}' was added before the resume point, and would not run")
         super()._pass_by(host, task)
 
-    def _replace_handler(self, host: str, key: str, successors: Sequence[Task], notifier: str) -> None:
-        del notifier
-        names = " and ".join(f"'{handler.label}'" for handler in successors) or "nothing"
-        self.risks.add(
-            host, f"the pending handler '{self.handlers.files.labels[key]}' no longer exists; {names} would run instead"
-        )
+    def _replace_handler(self, host: str, gone: PendingWork, successors: Sequence[PendingWork]) -> None:
+        names = " and ".join(f"'{work.name}'" for work in successors) or "nothing"
+        self.risks.add(host, f"the pending handler '{gone.name}' no longer exists; {names} would run instead")
 
     def _replay(self, host: str, index: int, task: Task) -> None:
         step = self.cursors[host].steps[index]

@@ -17,9 +17,9 @@ from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.reads import is_credential
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.playbook.model import Repeat
-from pyplay.run.resume.handler_tracker import HandlerTracker
+from pyplay.run.pending_work.regular_runs import RegularRunTracker
 from pyplay.run.resume.sent_task import SentTask
-from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.run.resume.unfinished import RunProgress
 from pyplay.scheduler.state import Phase
 from pyplay.tasks.contract.loop_progress import LoopProgress
 from pyplay.tasks.contract.messages import TaskResult
@@ -29,10 +29,10 @@ if TYPE_CHECKING:
 
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Attempt, Block, Play, Task
+    from pyplay.run.history.pending_work import PendingWork
     from pyplay.run.history.recorder import HistoryRecorder
+    from pyplay.run.pending_work.store import LedgerBackend
     from pyplay.run.project import Project
-    from pyplay.run.resume.handler_tracker import ByHost
-    from pyplay.run.resume.pending_store import PendingStore
     from pyplay.run.resume.places import Stage
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext
@@ -55,9 +55,6 @@ class ProgressListener:
     def item_changed(self, host: str, entry: SentTask, position: int) -> None:
         """Called when an item of the entry's loop has ended."""
 
-    def pending_changed(self, host: str) -> None:
-        """Called when the pending handlers of `host` have changed."""
-
     def flush(self) -> None:
         """Called before a task is sent."""
 
@@ -65,14 +62,11 @@ class ProgressListener:
         """Called when the run has ended."""
 
 
-class ProgressJournal(ForwardingObserver):
+class ProgressJournal(RunProgress):
     """An observer of a plain run, which wraps the observer of `context`.
 
     Attributes:
         entries: By host, in the order in which the tasks were sent.
-        plays: The plays that have begun, each with its hosts.
-        batch: The latest batch.
-        batched: The hosts of the latest play whose batch has begun.
         answers: The answers to `vars_prompt`, by play address and name.
         private_answers: The keys of the `answers` that must not be stored.
         orders: The order of the hosts of each play that has `order` or `serial`, by play address.
@@ -83,12 +77,12 @@ class ProgressJournal(ForwardingObserver):
     """
 
     def __init__(self, project: Project, playbooks: Sequence[LoadedPlaybook], context: RunContext) -> None:
-        super().__init__(context.observer)
-        self.project, self.playbooks, self.context = project, playbooks, context
+        self.project, self.context = project, context
+        self.handlers = RegularRunTracker(
+            project, context, is_dry=self.is_dry, warn=self._warn, on_change=self._log_pending
+        )
+        super().__init__(self.handlers, playbooks)
         self.entries: defaultdict[str, list[SentTask]] = defaultdict(list)
-        self.plays: list[tuple[Play, Sequence[str]]] = []
-        self.batch: Batch | None = None
-        self.batched: set[str] = set()
         self.answers: dict[tuple[str, str], Any] = {}
         self.private_answers: set[tuple[str, str]] = set()
         self.orders: dict[str, list[str]] = {}
@@ -100,20 +94,20 @@ class ProgressJournal(ForwardingObserver):
         self._open: dict[tuple[str, str], SentTask] = {}  # by host and address
         self._batch_count = 0
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
-        self.handlers = HandlerTracker(
-            project, context, playbooks[0][0], is_dry=self.is_dry, warn=self._warn, on_saved=self._log_pending
-        )
 
     def _warn(self, warning: Diagnostic) -> None:
         self.context.reporter.warn(warning)
 
-    def _log_pending(self, host: str) -> None:
-        self.log.pending_changed(host)
+    def _log_pending(self, host: str, key: str, work: PendingWork | None) -> None:
+        if work is None:
+            self.log.note("handler_cleared", str(host), key)
+        else:
+            self.log.note("handler", str(host), key, work.value, work.name)
 
-    def attach(self, history: HistoryRecorder | None, applies: PendingStore | None) -> None:
-        """Before the first play, connect a real run with the history and the ledger. A rehearsal has neither."""
-        self.history = history
-        self.handlers.attach(history, applies)
+    def attach(self, history: HistoryRecorder | None, ledger: LedgerBackend | None) -> None:
+        """Before the first play, connect a real run with the history and the ledger. A dry run has neither."""
+        self.history = self.handlers.history = history
+        self.handlers.ledger = ledger
 
     def without_passwords(self, secrets: Iterable[str]) -> list[str]:
         """Return those of the run's `secrets` that may be stored. A resumed run asks for the others again."""
@@ -168,28 +162,27 @@ class ProgressJournal(ForwardingObserver):
         return hosts
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
-        """Remember the play and its hosts."""
+        """Log the play, and look for the pending work of its hosts."""
         if self._playbook_of[play.id] != self.handlers.playbook:
             self.end_playbook()
             self.handlers.begin_playbook(self._playbook_of[play.id])
-        self.plays.append((play, hosts))
         self.log.note("play", play.address, [*map(str, hosts)])
-        self.batch, self.batched = None, set()
-        self.handlers.play_began(play, hosts, self._select_earlier_handlers)
+        self.handlers.take_earlier_work(hosts, self._takes_over)
+        super().play_began(play, hosts)
 
-    def _select_earlier_handlers(self, earlier: ByHost) -> ByHost:
-        """Return those of the `earlier` runs' pending handlers that this run takes over."""
-        return earlier
+    def _takes_over(self, host: str, handler: PendingWork) -> bool:
+        """Whether this run is responsible for a `handler` that an earlier run left pending on `host`."""
+        del host, handler
+        return True
 
     def batch_made(self, batch: object) -> None:
-        """Remember the batch."""
-        self.batch = batch = cast("Batch", batch)
-        self.batched.update(batch.hosts)
+        """Count the batch, and tell the history of its hosts."""
+        super().batch_made(batch)
+        batch = cast("Batch", batch)
         self._batch_count += 1
-        self.handlers.batch_made(batch)
         if self.history is not None:
             self.history.hosts_began(batch.play.id, filter(self.takes_part, batch.hosts))
-            self.handlers.tell_status(batch)
+            self.handlers.log_earlier_handlers(batch)
 
     def stage_began(self, units: Sequence[Task | Block], rescued: Collection[Task], hosts: Sequence[str]) -> None:
         """Remember the blocks of the stage, which the hosts' states do not show."""
@@ -197,20 +190,6 @@ class ProgressJournal(ForwardingObserver):
 
         self.stages.append((stage_of(units, rescued, self.project.loader.plays), [*map(str, hosts)]))
         self.log.note("stage", *self.stages[-1])
-
-    def meta_reached(
-        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
-    ) -> None:
-        """Notify the handlers of earlier runs that are due."""
-        self.handlers.pending.meta_reached(iterator, task, hosts, handlers)
-
-    def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
-        """Let the pending handlers know whom the run passes by."""
-        return self.handlers.pending.filter_meta_hosts(iterator, task, hosts)
-
-    def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
-        """Let the pending handlers know who shares `task`."""
-        return self.handlers.pending.run_once_host(task, hosts)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Add an entry for each host, and log those before the task is sent."""
@@ -228,7 +207,7 @@ class ProgressJournal(ForwardingObserver):
                 entry = self._open[host, task.address] = SentTask(task, self._batch_count, flags)
                 self.entries[host].append(entry)
                 self.log.entry_changed(host, entry)
-        return self.context.observer.rounds(iterator, task, self.handlers.pending.with_earlier_changes(rounds))
+        return self.handlers.rounds(iterator, task, rounds)
 
     def _entry_of(self, host: str, task_id: int) -> SentTask | None:
         task = self.context.loader.tasks.get(task_id)
@@ -287,7 +266,7 @@ class ProgressJournal(ForwardingObserver):
             self._void_attempts(host, task.attempt)
         if result.delegate:
             self.delegates.add(result.delegate)
-        self.handlers.pending.result_received(iterator, task, result)
+        super().result_received(iterator, task, result)
         has_notified = result.notify and result.changed and not result.failed
         if has_notified and self.handlers.misspelt(result.notify):
             self.handlers.notify_for(host, task, result.notify)  # the run is about to end with an error
@@ -299,17 +278,6 @@ class ProgressJournal(ForwardingObserver):
                 return
             entry.is_void = True
             self.log.entry_changed(host, entry)
-
-    def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
-        """Store the pending handlers at once, since another host may keep the next task waiting for a long time."""
-        self.handlers.learn_labels(handlers)
-        self.handlers.pending.notified(result, handlers)
-        self.handlers.pending.write()
-
-    def handlers_hidden(self, host: str, hidden: Sequence[Task], handlers: Sequence[Task]) -> None:
-        """Store `handlers` in place of the `hidden` ones."""
-        self.handlers.learn_labels(handlers)
-        self.handlers.pending.handlers_hidden(host, hidden, handlers)
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
         """Remember what became of the running tasks."""

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.loop_progress import LoopProgress
     from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
-FORMAT = 5
+FORMAT = 6
 """Raise this whenever a stored record changes, including the results of `tasks.contract.messages`."""
 KEY_PURPOSE = "checkpoint"
 RUN_AGAIN = "run the playbook again with --run-pending-handlers"
@@ -76,7 +76,7 @@ class Stop:
         description: Where it stopped, such as `failed at 'Install'`.
         places: The tasks that failed or were running, and those whose work was uncommitted.
         unstarted: The addresses of the tasks that the graph strategy had left for later, in favour of following ones.
-        pending: Its pending handlers; see `pending_handlers`.
+        pending: Its pending handlers; see `history.pending_work.stored_form`.
         uncertainties: Why further tasks would run again, besides those that failed or were running.
         has_recovered: Whether tasks of `rescue` or `always` ran after the failure.
         run: The id of the run in which the host was last looked at, if that is not the checkpoint's own.

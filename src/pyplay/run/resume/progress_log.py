@@ -32,7 +32,7 @@ from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
 
     from pyplay.base.user_key import Key
     from pyplay.language.playbook.model import Task
@@ -61,12 +61,10 @@ class ProgressLog(ProgressListener, Reporter):
         self.error: Exception | None = None  # why the log is withdrawn
         self._events: list[list[Any]] = [["began", journal.began, resumed]]
         self._changed: dict[SentTask, str] = {}  # the entries to write, each with its host
-        self._changed_hosts: set[str] = set()
         # what the log has so far
         self._numbers: dict[SentTask, int] = {}
         self._loops: dict[SentTask, LoopProgress] = {}
         self._tasks: set[int] = set()
-        self._pending: dict[str, Mapping[str, str]] = {}
         self._variables: set[str] = set()
         self._secret_count = self._line_count = 0
 
@@ -78,17 +76,12 @@ class ProgressLog(ProgressListener, Reporter):
         """Have the next `flush` write `entry` as it is then."""
         self._is_needed = self._is_needed or traits_of(entry.task.resolved_action).contacts_host
         self._changed[entry] = host
-        self._changed_hosts.add(host)
 
     def item_changed(self, host: str, entry: SentTask, position: int) -> None:
         """Have the next `flush` write one item. A loop that is not in the log yet is written whole."""
         if (loop := entry.loop) is not None and loop is self._loops.get(entry):
             self.note("item", self._numbers[entry], position, loop.finished.get(position), position in loop.in_doubt)
         self.entry_changed(host, entry)
-
-    def pending_changed(self, host: str) -> None:
-        """Have the next `flush` write the pending handlers of `host`."""
-        self._changed_hosts.add(host)
 
     def caught_up(self) -> None:
         """Write the results that have come."""
@@ -99,15 +92,15 @@ class ProgressLog(ProgressListener, Reporter):
         if not (self._has_stopped or (self._writes_ahead and self._is_needed)):
             return
         with UNINTERRUPTED:
-            if (self._events or self._changed_hosts) and not self._is_closed:
+            if (self._events or self._changed) and not self._is_closed:
                 try:
                     if not self._line_count:
                         self._write(self._head())
-                    self._write([*self._events, *self._entries(), *self._handlers(), *self._surroundings()])
+                    self._write([*self._events, *self._entries(), *self._surroundings()])
                 except Exception as error:  # noqa: BLE001  # results may hold anything, and the run must go on
                     self.error = error
                     self.close()
-            self._events, self._changed, self._changed_hosts = [], {}, set()
+            self._events, self._changed = [], {}
 
     def catch_up(self) -> None:
         """Write what has become of the tasks that were running when the run stopped."""
@@ -153,12 +146,6 @@ class ProgressLog(ProgressListener, Reporter):
         self._tasks.add(task.id)
         names = step_address(task, self._project.loader.plays), task.label, task.resolved_action
         return ["task", task.id, *map(str, names), [*include_items(task)], self._fingerprints.definition(task)]
-
-    def _handlers(self) -> Iterator[list[Any]]:
-        for host in self._changed_hosts:
-            if (pending := self._journal.handlers.pending.of(host)) != self._pending.get(host, {}):
-                self._pending[host], labels = dict(pending), self._journal.handlers.files.labels
-                yield ["pending", str(host), pending, {key: labels.get(key, key) for key in pending}]
 
     def _surroundings(self) -> Iterator[list[Any]]:
         if secrets := self._project.secrets.since(self._secret_count):

@@ -61,7 +61,7 @@ class _Recovery:
         self._sent: list[SentTask] = []
         self._entries: dict[str, list[SentTask]] = {}
         self._earlier: dict[str, tuple[Sequence[Step], Sequence[Step]]] = {}  # see `on_live`
-        self._pending: dict[str, Mapping[str, str]] = {}
+        self._pending: dict[str, dict[str, str]] = {}
         self._labels: dict[str, str] = {}
         self._answers: dict[tuple[str, str], Any] = {}
         self._orders: dict[str, Sequence[str]] = {}
@@ -121,8 +121,16 @@ class _Recovery:
         entry.has_failed, entry.uncommitted = bool(has_failed), uncommitted or {}
         entry.doubt = doubt
 
+    def on_handler(self, host: str, key: str, value: str, name: str) -> None:
+        self._pending.setdefault(host, {})[key] = value
+        self._labels[key] = name
+
+    def on_handler_cleared(self, host: str, key: str) -> None:
+        self._pending.get(host, {}).pop(key, None)
+
     def on_pending(self, host: str, pending: Mapping[str, str], labels: Mapping[str, str]) -> None:
-        self._pending[host] = pending
+        """Up to format 5, each change was logged with all pending handlers of its host."""
+        self._pending[host] = dict(pending)
         self._labels.update(labels)
 
     def on_secrets(self, texts: Sequence[str]) -> None:

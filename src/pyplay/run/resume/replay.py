@@ -18,15 +18,14 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import names_within
-from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.syntax import is_template
+from pyplay.run.history.pending_work import PendingWork, handler_key, task_key
 from pyplay.run.resume.cursor import Cursor
 from pyplay.run.resume.fingerprints import Fingerprints, include_items, step_address
 from pyplay.run.resume.journal import ProgressJournal, may_report_change
 from pyplay.run.resume.model import Stop
-from pyplay.run.resume.pending_handlers import handler_key, name_digest
 from pyplay.run.resume.quiet import QuietReporter, QuietStats
 from pyplay.scheduler.outcome import skip
 from pyplay.tasks.contract.messages import ItemResult, LoopStart, TaskResult
@@ -41,7 +40,6 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play
     from pyplay.run.project import Project
     from pyplay.run.resume.cursor import Revision
-    from pyplay.run.resume.handler_tracker import ByHost
     from pyplay.run.resume.model import Checkpoint, Step, StepKey
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext
@@ -116,7 +114,7 @@ class Replay(ProgressJournal):
         self._keys: dict[int, StepKey] = {}  # by task id
         self._revised: set[tuple[str, int]] = set()  # by host and task id, the includes whose list has changed
         self._fingerprints = Fingerprints(context, project.loader.plays)
-        self._pending_now: dict[str, dict[str, str]] = {}  # by host; see `_pending_of`
+        self._pending_now: dict[str, dict[str, PendingWork]] = {}  # by host; see `_pending_of`
         self._pool = _AnsweringPool(context.pool)
         self._replayed: set[tuple[str, int]] = set()  # by host and task id, unless the task has run since
         self._reporter = QuietReporter(context.reporter, self._replayed, self._is_live)
@@ -168,15 +166,12 @@ class Replay(ProgressJournal):
             self._keys[task.id] = step_address(task, self.project.loader.plays), include_items(task)
         return self._keys[task.id]
 
-    def _select_earlier_handlers(self, earlier: ByHost) -> ByHost:
+    def _takes_over(self, host: str, handler: PendingWork) -> bool:
         """Take the handlers of the hosts that begin the playbook only now. The others have theirs in the checkpoint."""
-        unmet: dict[str, dict[str, str]] = {}
-        for host, handlers in earlier.items():
-            cursor = self._cursor(host)
-            if cursor.is_live or (cursor.stop and cursor.is_past_steps and not self.is_held(host)):
-                known = cursor.stop.pending if cursor.stop else ()
-                unmet[host] = {key: notifier for key, notifier in handlers.items() if key not in known}
-        return unmet
+        cursor = self._cursor(host)
+        if cursor.stop and handler.key in cursor.stop.pending:
+            return False
+        return cursor.is_live or bool(cursor.stop and cursor.is_past_steps and not self.is_held(host))
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
         """Ask only if the answer is not known."""
@@ -218,7 +213,7 @@ class Replay(ProgressJournal):
                 keys = {self._key(handler) for handler in handlers if isinstance(handler, Task)}
                 pending = self._pending_of(host)
                 if keys.issuperset(cursor.places):
-                    self.handlers.pending.carry_over(host, pending)
+                    self.handlers.carry_over(host, pending.values())
         super().meta_reached(iterator, task, hosts, handlers)
 
     def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
@@ -233,10 +228,9 @@ class Replay(ProgressJournal):
         chosen = max(hosts, key=priority)
         super().run_once_host(task, [host for host in hosts if not self.is_held(host)] or [chosen])
         if self._cursor(chosen).has_step(key):  # as a handler, it has answered what was notified before the stop
-            live = filter(self._is_live, hosts)
-            self.handlers.pending.mark_run_once_done(
-                task, [host for host in live if handler_key(task) in self._pending_of(host)]
-            )
+            for host in filter(self._is_live, hosts):
+                if handler_key(task) in self._pending_of(host):
+                    self.handlers.complete(host, task)
             for host in hosts:
                 if not self._cursor(host).has_step(key):
                     self._cursor(host).places.pop(key, None)  # another host has run it while this one was held
@@ -397,9 +391,9 @@ class Replay(ProgressJournal):
         for handler in self.batch.iterator.state(host).pending_handlers:
             if handler_key(handler) not in pending:  # it ran after the failure, or after the task of `--from`
                 self.batch.iterator.remove_pending((host,), handler)
-        self.handlers.pending.carry_over(host, pending)
+        self.handlers.carry_over(host, pending.values())
 
-    def _pending_of(self, host: str) -> Mapping[str, str]:
+    def _pending_of(self, host: str) -> Mapping[str, PendingWork]:
         """Return the pending handlers of `host`, with those that are gone replaced by their successors.
 
         The *successors* of a handler are those that its notifying task has now, and the stopped run did not notify.
@@ -407,34 +401,31 @@ class Replay(ProgressJournal):
         cursor, batch, labels = self._cursor(host), self.batch, self.checkpoint.handler_labels
         if host in self._pending_now or cursor.stop is None or batch is None:
             return self._pending_now.get(host, {})
-        pending = self._pending_now[host] = dict(cursor.stop.pending)
-        self.handlers.files.labels.update((key, labels.get(key, key)) for key in pending)
+        stored = cursor.stop.pending.items()
+        pending = {key: PendingWork.parse(key, value, labels.get(key, key)) for key, value in stored}
+        self._pending_now[host] = pending
         tasks = self.context.loader.tasks.values()
         for key in sorted(pending.keys() - map(handler_key, tasks_of([batch.handlers.block]))):
             own = (task for task in tasks if task.play_id == batch.play.id)
-            notifiers = [task for task in own if name_digest(stable_address(task.address)) == pending[key]]
+            notifiers = [task for task in own if task_key(task.address) == pending[key].notifier]
             others = (handler_key(task) for task in tasks if task.play_id != batch.play.id)
             if not notifiers and (cursor.is_rewound or key in others):  # its play or include may be still to come
                 continue
             handlers = (handler for task in notifiers for handler in self.handlers.handlers_of(host, task))
-            successors = {handler_key(handler): handler for handler in handlers if handler_key(handler) not in labels}
-            pending |= dict.fromkeys(successors, pending.pop(key))
-            label = self.handlers.files.labels[key]
+            gone = pending.pop(key)
+            successors = {work.key: work for work in map(gone.for_handler, handlers) if work.key not in labels}
+            pending |= successors
             cursor.places = {
                 at: place
                 for at, place in cursor.places.items()
-                if place.label != label or (place.loop and place.loop.finished)
+                if place.label != gone.name or (place.loop and place.loop.finished)
             }
-            self._replace_handler(host, key, [*successors.values()], notifiers[0].address if notifiers else "")
+            self._replace_handler(host, gone, [*successors.values()])
         return pending
 
-    def _replace_handler(self, host: str, key: str, successors: Sequence[Task], notifier: str) -> None:
-        """Store the `successors` in place of the pending handler `key`."""
-        self.handlers.learn_labels(successors)
-        self.handlers.pending.add(host, successors, notifier)
-        self.handlers.pending.write()
-        if not self.is_dry:
-            self.handlers.files.remove_earlier(host, key)
+    def _replace_handler(self, host: str, gone: PendingWork, successors: Sequence[PendingWork]) -> None:
+        """Store the `successors` in place of the pending handler that is `gone`."""
+        self.handlers.replace_handler(host, gone, successors)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record the result if the task has really run."""
@@ -448,7 +439,7 @@ class Replay(ProgressJournal):
         elif (
             result.includes and not self.is_held(result.host) and self._is_in_last_include(iterator, task, result.host)
         ):
-            self.handlers.pending.follow_handler(iterator, task, result)
+            self.handlers.follow_handler(iterator, task, result)
 
     def _notify_for_killed(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Notify for a task that the killed run had sent. If it made its change then, it reports none now."""

@@ -18,6 +18,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.shown import some_of
+from pyplay.run.history.pending_work import stored_form
 from pyplay.run.resume import checkpoint_files
 from pyplay.run.resume.fingerprints import Fingerprints, environment_digests, include_items, step_address
 from pyplay.run.resume.journal import may_report_change, names_set_by
@@ -74,7 +75,7 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
     hosts_by_line: dict[str, list[str]] = {}
     summarized = console.summarized_hosts
     for host, stop in stops.items():
-        handlers = ", ".join(conclusion.handler_labels.get(key, key) for key in stop.pending)
+        handlers = ", ".join(conclusion.handler_names(host, stop))
         place = "" if host in summarized else stop.description
         if line := "; ".join(filter(None, [place, handlers and f"pending handlers: {handlers}"])):
             hosts_by_line.setdefault(line, []).append(host)
@@ -100,10 +101,12 @@ class _Conclusion:
         for stage, hosts in journal.stages:
             self._stages.add(stage, hosts)
 
-    @property
-    def handler_labels(self) -> dict[str, str]:
-        resumed, labels = self._resumed, self._journal.handlers.files.labels
-        return {**resumed.checkpoint.handler_labels, **labels} if resumed else labels
+    def handler_names(self, host: str, stop: Ending | Stop) -> Iterator[str]:
+        """Yield the names of the pending handlers in the `stop` of `host`."""
+        earlier_names: Mapping[str, str] = self._resumed.checkpoint.handler_labels if self._resumed else {}
+        for key in stop.pending:
+            work = self._journal.handlers.of(host).get(key)
+            yield work.name if work else earlier_names.get(key, key)
 
     def stops(self) -> dict[str, Ending | Stop]:
         """Return how each unfinished host has ended, or else its stop from the resumed run."""
@@ -136,7 +139,7 @@ class _Conclusion:
             description = division.describe(self._shown_name(division.cause, host))
         else:
             description = upcoming or division.describe()
-        return Ending(has_failed, description, dict(self._journal.handlers.pending.of(host)))
+        return Ending(has_failed, description, stored_form(self._journal.handlers.of(host).values()))
 
     def _shown_name(self, entry: SentTask, host: str) -> str:
         """Return the task's name as its banner had it. A host's data may be part of it."""
@@ -156,6 +159,8 @@ class _Conclusion:
     def _complete_notifications(self, host: str, unanswered: Sequence[SentTask]) -> None:
         """Notify for the `unanswered` tasks, and for a result that an interrupt may have kept from doing that."""
         journal = self._journal
+        if journal.batch is None:  # the run has stopped between two plays
+            return
         for entry in unanswered:
             if may_report_change(entry.task):
                 journal.handlers.notify_for(host, entry.task)

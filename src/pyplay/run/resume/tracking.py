@@ -17,10 +17,10 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
     from pyplay.run.console import Console
+    from pyplay.run.pending_work.store import LedgerBackend
     from pyplay.run.project import Project
     from pyplay.run.resume.journal import ProgressJournal
     from pyplay.run.resume.model import Checkpoint
-    from pyplay.run.resume.pending_store import PendingStore
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.run import LoadedPlaybook
 
@@ -30,23 +30,23 @@ def tracked(
     project: Project,
     console: Console,
     playbooks: Sequence[LoadedPlaybook],
-    applies: PendingStore | None,
+    ledger: LedgerBackend | None,
     context: RunContext,
 ) -> Generator[RunContext]:
     """Yield the context for a run that starts at the beginning."""
     from pyplay.run.resume.journal import ProgressJournal  # noqa: PLC0415  # it imports the scheduler, which `runs` loads late
 
     journal = ProgressJournal(project, playbooks, context)
-    with concluding(journal, console, applies):
+    with concluding(journal, console, ledger):
         yield replace(context, observer=journal)
 
 
 @contextmanager
 def concluding(
-    journal: ProgressJournal, console: Console, applies: PendingStore | None, resumed: Checkpoint | None = None
+    journal: ProgressJournal, console: Console, ledger: LedgerBackend | None, resumed: Checkpoint | None = None
 ) -> Generator[None]:
     """Log the progress during the block. Then keep the log, or delete the checkpoints that a success makes obsolete."""
-    journal.attach(console.history() if console.history else None, applies)
+    journal.attach(console.history() if console.history else None, ledger)
     if not (journal.is_dry or journal.project.caller.core_form):
         from pyplay.run.resume.progress_log import ProgressLog  # noqa: PLC0415  # it imports the scheduler
 
@@ -69,5 +69,5 @@ def concluding(
 
             conclude_stopped(journal, console, has_succeeded=has_succeeded)
         journal.log.close()
-        if applies is not None:
-            applies.save()
+        if ledger is not None:
+            ledger.save()

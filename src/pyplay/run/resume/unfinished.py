@@ -7,9 +7,10 @@ it all the same. So the hosts of the batches and plays that never began count, t
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
 
@@ -18,20 +19,40 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.context import Observer, RunContext
     from pyplay.scheduler.run import LoadedPlaybook
 
 
-class Progress(Protocol):
-    """How far a run has come. `ProgressJournal` explains the attributes."""
+class RunProgress(ForwardingObserver):
+    """An observer that wraps `observer`, and notes how far a run of `playbooks` has come.
 
-    playbooks: Sequence[LoadedPlaybook]
-    plays: list[tuple[Play, Sequence[str]]]
-    batch: Batch | None
-    batched: set[str]
+    Attributes:
+        plays: The plays that have begun, each with its hosts.
+        batch: The latest batch of the latest play.
+        batched: The hosts of the latest play whose batch has begun.
+    """
+
+    def __init__(self, observer: Observer, playbooks: Sequence[LoadedPlaybook]) -> None:
+        super().__init__(observer)
+        self.playbooks = playbooks
+        self.plays: list[tuple[Play, Sequence[str]]] = []
+        self.batch: Batch | None = None
+        self.batched: set[str] = set()
+
+    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
+        """Remember the play and its hosts."""
+        self.plays.append((play, hosts))
+        self.batch, self.batched = None, set()
+        super().play_began(play, hosts)
+
+    def batch_made(self, batch: object) -> None:
+        """Remember the batch."""
+        self.batch = cast("Batch", batch)
+        self.batched.update(self.batch.hosts)
+        super().batch_made(batch)
 
 
-def unfinished_hosts(progress: Progress, context: RunContext) -> dict[str, str]:
+def unfinished_hosts(progress: RunProgress, context: RunContext) -> dict[str, str]:
     """Return the unfinished hosts, each with what it would have done next. That is empty if the host has failed."""
     batch, hosts = progress.batch, dict[str, str]()
     all_plays = [play for _, plays in progress.playbooks for play in plays]

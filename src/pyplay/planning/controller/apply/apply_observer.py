@@ -1,9 +1,9 @@
 """Observe an apply in the controller, and count what it does on each host.
 
-An apply is an ordinary run with `Applier` as its observer. Afterwards, `run_apply` reads the applier to print the
-summary and to decide which replaced resources may be removed.
+An apply is an ordinary run with `ApplyObserver` as its observer. Afterwards, `summary` prints what it has counted, and
+`removals` asks it which replaced resources may be removed.
 
-The applier also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
+The observer also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
 the conditions of `meta` tasks. It tells the workers which tasks may run unchecked (see `unplanned`). And it knows
 whether anything may have changed. If so, a saved plan cannot be applied again.
 
@@ -98,7 +98,7 @@ class ReplacementProgress:
                 self.started[result.host, stable_address(step.address), step.item] = step.replacement
 
 
-class Applier(Observer):
+class ApplyObserver(Observer):
     """Observes the apply of `plan`.
 
     `contradicted` maps each host that no longer matched the plan to the result that stopped it. `unshown` holds, by

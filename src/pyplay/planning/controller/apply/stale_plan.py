@@ -1,11 +1,8 @@
-"""What an apply does in the ledger: take locks, reject a stale plan, and let a saved plan be applied only once.
+"""What an apply does in the ledger: take locks, reject a stale or already applied plan, and record the run.
 
 A plan is stale if another run has since recorded a resource that it changes, or wanted one that it removes. It is also
 stale if an apply has since run its tasks from different inputs, or if the ledger now has another machine under a host's
 name. That is checked after the hosts are locked, so no other apply can come between the check and the changes.
-
-A second apply of one plan would repeat its actions. So the plan is marked as applied before the first task, and the
-mark is taken back only if nothing can have changed.
 
 `plan.ledger`, a `Basis`, holds the state of the ledger on which the plan was made.
 """
@@ -17,37 +14,32 @@ from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import InventoryError
-from pyplay.base.user import who_am_i
 from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.lock_names import resource_lock, scope_lock
-from pyplay.ledger.locks import Locks, now
-from pyplay.ledger.model import CONTROLLER, Document, Transaction
+from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.store.trimming import trim
 from pyplay.plan.model.basis import changes_by_others, planned_hosts, stale_reasons
 from pyplay.plan.model.reports import key_of
-from pyplay.recording.controller.debts import tasks_to_load
 from pyplay.recording.controller.hosts import hosts_of, resolve_intents
 from pyplay.recording.controller.last_changes import LastChanges
 from pyplay.recording.controller.last_declared import outdated_removals
 from pyplay.recording.controller.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
+from pyplay.recording.controller.pending_work import tasks_to_load
 from pyplay.recording.controller.recorded_runs import Recording, join_stack
-from pyplay.recording.controller.refresh import LastReading
 from pyplay.recording.controller.sources import lost_sources
-from pyplay.recording.controller.step_signatures import AppliedSteps
-from pyplay.recording.controller.unread_trees import UnreadTrees
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator
 
+    from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Basis, Plan
     from pyplay.run.project import Project
-    from pyplay.tasks.contract.messages import TaskResult
 
 
 class EarlyLocks(ExitStack):
@@ -73,33 +65,22 @@ class EarlyLocks(ExitStack):
 
 
 class ApplyRecording(Recording):
-    """The ledger's record of an apply. Unlike a plain run, an apply holds `locks` and writes intents."""
+    """The ledger's record of an apply. Unlike a regular run, an apply holds `locks` and writes intents."""
 
     def __init__(
-        self, project: Project, ledger: Ledger, stack: str, locks: Locks, *, basis: Basis | None, changes: LastChanges
+        self,
+        project: Project,
+        ledger: Ledger,
+        stack: str,
+        locks: Locks,
+        *,
+        basis: Basis | None,
+        changes: LastChanges,
+        fingerprint: str,
     ) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
-        self.locks = locks
         self.last_changes = changes
-        self._fingerprint = ""  # that of the saved plan, once `claim_plan` has marked it
-        self.last_reading = LastReading(project, ledger, stack, refreshes=not project.request.no_refresh)
-        self.unread_trees = UnreadTrees(ledger, stack)
-        self.recorder.on_result = self._result_received
-
-    def _result_received(self, result: TaskResult) -> None:
-        self.last_reading.add(result)
-        self.unread_trees.add(result)
-
-    def claim_plan(self, fingerprint: str) -> None:
-        """Mark the saved plan as applied by this run. Raises LedgerError if another run has marked it meanwhile."""
-        body = {"run": self.run, "who": who_am_i(), "began": now()}
-        self.ledger.write(Transaction(put=[Document(APPLIED, fingerprint, body)], durable=True))
-        self._fingerprint = fingerprint
-
-    def release_plan(self) -> None:
-        """Allow the saved plan to be applied again. Call this only if the run has changed nothing."""
-        if self._fingerprint:
-            update(self.ledger, lambda: Transaction(remove=[self.ledger.document(APPLIED, self._fingerprint)]))
+        self.fingerprint = fingerprint  # that of a saved plan
 
     def expect_machines(self, basis: Basis) -> None:
         """Record the machines that answered the plan, so that the apply's intents can be tied to them.
@@ -123,7 +104,7 @@ def record_apply(
     """Lock the ledger for applying `plan`, and yield the recording.
 
     If the ledger is disabled, yield None. `locks` are the locks that were taken before planning, if any.
-    `inputs` is the digest of the plan's inputs. A saved plan is marked as applied under its `fingerprint`.
+    `inputs` is the digest of the plan's inputs. Only a saved plan has a `fingerprint`.
     Raises LockedError, StaleError and InventoryError.
     """
     if plan.ledger is None and not uses_ledger(project):
@@ -144,17 +125,15 @@ def record_apply(
 
         owner = plan.ledger.project if plan.ledger else project_of(project)
         join_stack(project, ledger, stack, owner)
-        recording = ApplyRecording(project, ledger, stack, held_locks, basis=plan.ledger, changes=changes)
+        recording = ApplyRecording(
+            project, ledger, stack, held_locks, basis=plan.ledger, changes=changes, fingerprint=fingerprint
+        )
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
         recording.begin((step.name for step in steps if step.irreversible or step.may_write), tasks_to_load(plan.debts))
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
-        AppliedSteps(ledger, stack).begin(plan)
-        changes.begin(recording.run)
         if plan.ledger is not None:
             recording.expect_machines(plan.ledger)
-        if fingerprint:
-            recording.claim_plan(fingerprint)
 
         def recheck_after_suspension() -> None:
             """Another run may have taken the locks while this process was suspended, as by Ctrl-Z."""

@@ -44,7 +44,6 @@ from pyplay.planning.worker.predict.forecast_log import ForecastLog
 from pyplay.planning.worker.predict.lookups import planned_in_scheduler
 from pyplay.planning.worker.predict.modes import plan_mode
 from pyplay.recording.controller.applied_actions import AppliedActions
-from pyplay.recording.controller.debts import ended_units, loads_among
 from pyplay.recording.controller.hosts import resolve_intents, review_machines
 from pyplay.recording.controller.ledger_recorder import MachineTracker
 from pyplay.recording.controller.opening import (
@@ -55,7 +54,7 @@ from pyplay.recording.controller.opening import (
     stack_of,
     uses_ledger,
 )
-from pyplay.recording.controller.pending_handlers import PendingNotifications, all_owed
+from pyplay.recording.controller.pending_work import ended_units, in_ledger, loads_among, pending_store
 from pyplay.recording.controller.rollouts import latest_rollouts
 from pyplay.recording.controller.sources import sources_of
 from pyplay.recording.controller.step_signatures import AppliedSteps
@@ -68,11 +67,13 @@ from pyplay.removal.prune_plan import check_options, with_removals
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.shown import one_line
+from pyplay.run.history.pending_work import stored_form
+from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.runs import run_playbooks
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Resource
@@ -80,6 +81,7 @@ if TYPE_CHECKING:
     from pyplay.plan.model.steps import Call, Step
     from pyplay.planning.controller.predict.guards import Guards
     from pyplay.run.console import Console
+    from pyplay.run.history.pending_work import PendingWork
     from pyplay.run.project import Project
     from pyplay.scheduler.run import LoadedPlaybook
 
@@ -92,10 +94,23 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     request = project.request
     asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
     if uses_ledger(project) or asks_for_ledger:
-        return _plan_with_ledger(project, console, playbooks)
-    owed, _ = all_owed(project)  # the handlers that earlier runs have notified, but not run
-    plan = replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
+        with closing(open_ledger(project)) as ledger:
+            return _LedgerPlanning(project, console, ledger).make_plan(playbooks)
+    handlers, _ = _pending_work(project, None, "")
+    plan = _run_planning(project, console, playbooks, None, handlers)
     return with_secret_diffs_marked(plan, project.secret_files, None)
+
+
+def _pending_work(
+    project: Project, ledger: Ledger | None, stack: str
+) -> tuple[dict[str, list[PendingWork]], dict[str, list[PendingWork]]]:
+    """Return by host the handlers and the other work that earlier runs have left for the project's playbooks."""
+    store = pending_store(project, None, ledger, stack)
+    added = () if ledger is None else in_ledger(project, ledger, stack).hosts()  # such as those of `add_host`
+    hosts = list(map(str, (*project.inventory.hosts, "localhost", *added)))
+    handlers = {host: pending for host in hosts if (pending := store.handlers(host))}
+    other_work = {host: pending for host in hosts if (pending := store.other_work(host))}
+    return handlers, other_work
 
 
 def _run_planning(
@@ -103,17 +118,20 @@ def _run_planning(
     console: Console,
     playbooks: Sequence[LoadedPlaybook],
     tracker: MachineTracker | None,
-    owed: Mapping[str, Any],
+    handlers: Mapping[str, Sequence[PendingWork]],
     *,
     trace: Trace | None = None,
     standing: StandingSteps | None = None,
 ) -> Plan:
-    """Run the playbooks in planning mode. `owed` holds the handlers that earlier runs notified but did not run.
+    """Run the playbooks in planning mode. `handlers` are those that earlier runs left pending, by host.
 
     `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
     """
     builder = PlanBuilder()
     planner = Planner(builder, trace, standing)
+    pending = PendingTracker(planner, None, console.warn)
+    for host in handlers:
+        pending.carry_over(host, handlers[host])
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
         closing(ForecastLog(file.name)) as journal,
@@ -125,7 +143,7 @@ def _run_planning(
             playbooks,
             project.caller.zygote,
             mode=partial(plan_mode, file.name, tracker and tracker.ledger_view, only_shown=project.request.only_shown),
-            observer=PendingNotifications(planner, owed, warn=console.warn),
+            observer=pending,
             observing=tracker.observing if tracker else nullcontext,
         )
         if exit_code == INTERRUPTED:
@@ -138,25 +156,14 @@ def _run_planning(
         overview = Overview(
             plays=tuple(rollouts.plays.values()), restarts=rollouts.restarts, unread_sources=unread_sources(project)
         )
-        return replace(builder.build(journal.locations()), overview=overview)
+        owed = {host: stored_form(handlers[host]) for host in handlers}
+        return replace(builder.build(journal.locations()), overview=overview, owed=owed)
 
 
 def unread_sources(project: Project) -> tuple[str, ...]:
     """Return the inventory sources that could not be read. The default source may be absent."""
     unread = (source for source, is_read in project.inventory.parsed.items() if not is_read)
     return tuple(path_in_project(each) for each in unread if project.request.inventory or inputs.exists(each))
-
-
-def _compared_with_last_apply(project: Project, ledger: Ledger, stack: str, plan: Plan, guards: Guards) -> Overview:
-    """Return the overview of `plan`, with the differences from the last apply in rollouts and actions."""
-    previous = {rollout.play: rollout for rollout in latest_rollouts(ledger, stack)}
-    mask = project.secrets.mask
-    plays = tuple(play._replace(previous=previous.get(mask(play.rollout.play))) for play in plan.overview.plays)
-    actions = ChangedActions(project, plan, guards, AppliedActions(ledger, stack, mask))
-    moved = actions.moved()
-    return replace(
-        plan.overview, plays=plays, moved_actions=tuple(moved), dropped_actions=tuple(actions.dropped(moved))
-    )
 
 
 def describe(project: Project, plan: Plan, *, shows_private: bool, brief: bool = False) -> dict[str, Any]:
@@ -167,8 +174,8 @@ def describe(project: Project, plan: Plan, *, shows_private: bool, brief: bool =
     return document | host_groups(plan.hosts, project.inventory, hide)
 
 
-def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
-    """Make a plan, and complete it from the ledger. No lock is taken.
+class _LedgerPlanning:
+    """Makes a plan, and completes it from `ledger`. No lock is taken.
 
     The ledger adds:
 
@@ -176,52 +183,39 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
     - the replacements and the orphans;
     - the versions of the ledger's entries, which the apply checks to detect a stale plan.
     """
-    request = project.request
-    with closing(open_ledger(project)) as ledger:
-        stack = stack_of(project)
+
+    def __init__(self, project: Project, console: Console, ledger: Ledger) -> None:
+        self._project = project
+        self._console = console
+        self._ledger = ledger
+        self._stack = stack_of(project)
+        self._view = LedgerView(ledger, self._stack, records=False, trusts=project.request.no_refresh)
+        self._machines = MachineTracker(self._view, project.reads)
+
+    def make_plan(self, playbooks: Sequence[LoadedPlaybook]) -> Plan:
+        """Probe the hosts, and return the complete plan."""
+        project, ledger, stack = self._project, self._ledger, self._stack
         owner = project_of(project)
         check_stack(project, ledger, stack, owner)
         resolve_intents(project, ledger)  # find out what interrupted runs have left behind
         # Read before the hosts are probed, so that a run which begins meanwhile counts as newer than this plan.
         serial = ledger.serial()
         checkout = git_of(project).checkout()
-        tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
-        requested = requested_keys(ledger, stack, request.replace) if request.replace else {}
-        tracker.ledger_view.to_replace.update(*requested.values())
-        if is_new_workspace(ledger):
-            note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
-            console.write_note(one_line(note) + "\n")
+        requested = self._request_replacements()
+        self._note_new_workspace()
 
-        owed, debts = all_owed(project, ledger, stack)
-        tracker.ledger_view.loads = loads_among(debts)
         trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
-        has_entries = bool(ledger.scopes(stack))
         applied = AppliedSteps(ledger, stack)
-        # Signatures tell which steps are standing. They are of no use if there is no earlier apply to compare with, and
-        # the plan is `only_shown`, that is, neither saved nor applied.
-        tracker.ledger_view.signs_steps = not (request.only_shown and applied.is_empty)
-        owing = {host for host in owed if owed[host]} | {host for host in debts if debts[host]}
-        standing = StandingSteps(applied, owing)
-        plan = _run_planning(
-            project, console, playbooks, tracker, owed, trace=trace if has_entries else None, standing=standing
-        )
-        if holders := running_elsewhere(ledger, plan.hosts):
-            project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
-        debts = {host: debts[host] for host in plan.hosts if host in debts}
-        ended = ended_units(project, ledger, debts)
-        plan = replace(plan, debts={host: tuple(each for each in debts[host] if each not in ended) for host in debts})
+        plan, guards = self._probe_hosts(playbooks, applied, trace)
 
-        # A host name may lead to another machine than it did when its entries were recorded.
-        contacted = tracker.machines
-        recorded = known_machines(ledger)
-        replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
-        # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
-        void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
+        contacted = self._machines.machines
+        replaced, void = self._replaced_machines()
         plan = without_standing(plan, applied.rebuilt_hosts(contacted).union(void))
-        plan = replace(plan, overview=_compared_with_last_apply(project, ledger, stack, plan, standing.guards))
+        plan = self._compared_with_last_apply(plan, guards)
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
         OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
         plan = with_secret_diffs_marked(plan, project.secret_files, ledger)
+        self._refuse_protected(plan, replaced)
 
         # What the plan rests on. The apply compares it with what it finds.
         basis = Basis(
@@ -236,13 +230,68 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
             serial=serial,
             checkout=checkout,
         )
-        # Stop if a task would remove a resource that `prevent_destroy` protects.
-        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
-        plan = with_removals(project, console, ledger, replace(plan, ledger=basis, owed=owed), basis, trace=trace)
-    if requested:
-        for warning in unmet_requests(plan, requested):
+        plan = with_removals(project, self._console, ledger, replace(plan, ledger=basis), basis, trace=trace)
+        for warning in unmet_requests(plan, requested) if requested else ():
             project.warn(warning)
-    return plan
+        return plan
+
+    def _request_replacements(self) -> dict[str, set[Key]]:
+        """Tell the workers what `--replace` names, and return the resources for each of its addresses."""
+        addresses = self._project.request.replace
+        requested = requested_keys(self._ledger, self._stack, addresses) if addresses else {}
+        self._view.to_replace.update(*requested.values())
+        return requested
+
+    def _note_new_workspace(self) -> None:
+        if is_new_workspace(self._ledger):
+            note = f"The workspace {self._ledger.workspace} does not exist yet; an apply creates it."
+            self._console.write_note(one_line(note) + "\n")
+
+    def _probe_hosts(
+        self, playbooks: Sequence[LoadedPlaybook], applied: AppliedSteps, trace: Trace
+    ) -> tuple[Plan, Guards]:
+        """Run the playbooks with the pending work of earlier runs. Return the plan, and the guards of its actions."""
+        project, ledger = self._project, self._ledger
+        handlers, other_work = _pending_work(project, ledger, self._stack)
+        self._view.loads = loads_among(other_work)
+        # Signatures tell which steps are standing. They are of no use if there is no earlier apply to compare with, and
+        # the plan is `only_shown`, that is, neither saved nor applied.
+        self._view.signs_steps = not (project.request.only_shown and applied.is_empty)
+        standing = StandingSteps(applied, handlers.keys() | other_work.keys())
+        needed_trace = trace if ledger.scopes(self._stack) else None  # without entries, there are no orphans
+        plan = _run_planning(
+            project, self._console, playbooks, self._machines, handlers, trace=needed_trace, standing=standing
+        )
+        if holders := running_elsewhere(ledger, plan.hosts):
+            project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
+        pending = {host: other_work[host] for host in plan.hosts if host in other_work}
+        ended = ended_units(project, ledger, pending)
+        debts = {host: tuple(work for work in pending[host] if work not in ended) for host in pending}
+        return replace(plan, debts=debts), standing.guards
+
+    def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
+        """Return the names that lead to another machine than their entries describe, and all those that may do so.
+
+        `--prune` removes nothing from the latter.
+        """
+        contacted, recorded = self._machines.machines, known_machines(self._ledger)
+        replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
+        return replaced, tuple(sorted(replaced | review_machines(self._project, recorded, contacted)))
+
+    def _compared_with_last_apply(self, plan: Plan, guards: Guards) -> Plan:
+        """Add to the overview of `plan` how its rollouts and actions differ from those of the last apply."""
+        previous = {rollout.play: rollout for rollout in latest_rollouts(self._ledger, self._stack)}
+        mask = self._project.secrets.mask
+        plays = tuple(play._replace(previous=previous.get(mask(play.rollout.play))) for play in plan.overview.plays)
+        actions = ChangedActions(self._project, plan, guards, AppliedActions(self._ledger, self._stack, mask))
+        moved = actions.moved()
+        dropped = actions.dropped(moved)
+        overview = replace(plan.overview, plays=plays, moved_actions=tuple(moved), dropped_actions=tuple(dropped))
+        return replace(plan, overview=overview)
+
+    def _refuse_protected(self, plan: Plan, replaced: Collection[str]) -> None:
+        """Stop if a task would remove a resource that `prevent_destroy` protects."""
+        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else self._ledger.entries(scope), self._stack))
 
 
 def _overwrites(call: Call, resource: Resource) -> bool:

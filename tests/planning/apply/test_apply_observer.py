@@ -13,7 +13,7 @@ from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.replacements import Replacement
 from pyplay.plan.model.steps import Expectation, HostPlan, HostStatus, Plan, Transfer
 from pyplay.planning.controller.apply.apply_observer import (
-    Applier,
+    ApplyObserver,
     _is_performed_action,
     _may_have_acted,
     _only_reads,
@@ -159,7 +159,9 @@ def task_at_a(text="copy:"):
 
 
 def applier_of(*steps, store=None, strict=False, **host):
-    return Applier(Plan(hosts={"h": HostPlan(steps=steps, **host)}), store or Store(), ApplyOptions(strict=strict))
+    return ApplyObserver(
+        Plan(hosts={"h": HostPlan(steps=steps, **host)}), store or Store(), ApplyOptions(strict=strict)
+    )
 
 
 def after(applier, *results, task="copy:"):

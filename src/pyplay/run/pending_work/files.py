@@ -1,4 +1,4 @@
-"""Keep the pending handlers of plain runs in the user's state directory.
+"""Keep the pending handlers of regular runs in the user's state directory.
 
 Each is one small JSON file, named `PLAYBOOK-HOST-IDENTITY-HANDLER` by digests. It is written when the handler is
 notified and removed when the handler has run. A killed run therefore loses none, and runs need no lock. The files are
@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.state import state_directory
 from pyplay.run.history.origin import playbook_identity
-from pyplay.run.resume.pending_handlers import name_digest
+from pyplay.run.history.pending_work import PendingWork, name_digest
 from pyplay.run.stack_names import declared_moves, playbook_name, renamed_playbooks
 
 if TYPE_CHECKING:
@@ -32,21 +32,19 @@ FORMAT = 2
 
 
 class PendingFiles:
-    """The `PendingStore` in the files of `playbook`. It reads and writes the handlers' names in `labels`."""
+    """The `store.Backend` in the files of `playbook`."""
 
-    def __init__(
-        self, project: Project, playbook: Playbook, labels: dict[str, str], on_error: Callable[[OSError], None]
-    ) -> None:
-        self._project, self._playbook, self._labels, self._on_error = project, playbook, labels, on_error
+    def __init__(self, project: Project, playbook: Playbook, on_error: Callable[[OSError], None]) -> None:
+        self._project, self._playbook, self._on_error = project, playbook, on_error
         self._directory = f"{state_directory(os.environ)}/pending-handlers"
-        self._pending: dict[str, dict[str, str]] = {}
+        self._pending: dict[str, dict[str, PendingWork]] = {}
         self._files: dict[tuple[str, str], dict[str, dict[str, Any]]] = {}  # by host and key, and then by name
         self._listed: dict[tuple[str, ...], list[str]] = {}  # by the digests of the playbook and the host
         with suppress(OSError):
             for name in sorted(os.listdir(self._directory)):
                 self._listed.setdefault(tuple(name.split("-")[:2]), []).append(name)
 
-    def of(self, host: str) -> dict[str, str]:
+    def of(self, host: str) -> dict[str, PendingWork]:
         """Return the handlers that are pending on `host`."""
         if host not in self._pending:
             self._pending[host] = {}
@@ -59,12 +57,15 @@ class PendingFiles:
         with suppress(OSError, ValueError, KeyError, TypeError), open(f"{self._directory}/{name}", "rb") as file:
             stored, key = dict(json.load(file)), name.rpartition("-")[2]
             if self._project.identities.owes(host, str(stored.get("identity", ""))):
-                self._labels[key], self._pending[host][key] = str(stored["handler"]), str(stored["notifier"])
+                self._pending[host][key] = PendingWork.parse(key, str(stored["notifier"]), str(stored["handler"]))
                 self._files.setdefault((host, key), {})[name] = stored
 
-    def taken_over(self, host: str) -> list[str]:
+    def taken_over(self, host: str) -> list[PendingWork]:
         """Return the handlers of `host` that were notified under another identity, such as an earlier address."""
-        return [key for key in self.of(host) if any(self._left(host, each) for each in self._files[host, key].values())]
+        pending = self.of(host).items()
+        return [
+            work for key, work in pending if any(self._left(host, each) for each in self._files[host, key].values())
+        ]
 
     def _left(self, host: str, stored: dict[str, Any]) -> str:
         return self._project.identities.after_run(host, str(stored.get("identity", "")))
@@ -85,7 +86,7 @@ class PendingFiles:
     @cached_property
     def _playbook_names(self) -> list[Playbook]:
         """The playbook's name, and those that it had before it was renamed."""
-        paths = self._project.request.playbooks if self._project.request.stack else ()  # a plain run has no --stack
+        paths = self._project.request.playbooks if self._project.request.stack else ()  # a regular run has no --stack
         names = [self._playbook, *map(playbook_identity, paths)]
         for move in reversed([*declared_moves(self._project)]):
             names += [old for old, new in renamed_playbooks(self._project, move) if new in names]
@@ -96,32 +97,29 @@ class PendingFiles:
         paths = self._project.request.playbooks
         return [os.path.realpath(path) for path in paths if playbook_name(self._project, path) == self._playbook]
 
-    def put(self, host: str, key: str, notifier: str | None) -> None:
-        """Write or remove a handler's file."""
-        if notifier is None:
-            self.of(host).pop(key, None)
-            for name, stored in self._files.pop((host, key), {}).items():
-                if marks := self._left(host, stored):
-                    self._write(name, stored | {"identity": marks})
-                else:
-                    with suppress(OSError):
-                        os.unlink(f"{self._directory}/{name}")
-            return
-        self.of(host)[key], identity = notifier, self._project.identities.mark(host)
-        name = "-".join((_digest_of(self._playbook), name_digest(host), name_digest(identity), key))
-        handler = self._labels.get(key, key)
-        stored = {"format": FORMAT, "host": host, "identity": identity, "handler": handler, "notifier": notifier}
-        self._files.setdefault((host, key), {})[name] = stored
+    def put(self, host: str, work: PendingWork) -> None:
+        """Write a handler's file."""
+        self.of(host)[work.key], identity = work, self._project.identities.mark(host)
+        name = "-".join((_digest_of(self._playbook), name_digest(host), name_digest(identity), work.key))
+        stored = {"format": FORMAT, "host": host, "identity": identity, "handler": work.name, "notifier": work.value}
+        self._files.setdefault((host, work.key), {})[name] = stored
         self._write(name, stored)
+
+    def delete(self, host: str, key: str) -> None:
+        """Remove a handler's files. One that may belong to another host of this name stays pending for that host."""
+        self.of(host).pop(key, None)
+        for name, stored in self._files.pop((host, key), {}).items():
+            if marks := self._left(host, stored):
+                self._write(name, stored | {"identity": marks})
+            else:
+                with suppress(OSError):
+                    os.unlink(f"{self._directory}/{name}")
 
     def _write(self, name: str, stored: dict[str, Any]) -> None:
         try:
             write_private(self._directory, name, json.dumps(stored).encode())
         except OSError as error:
             self._on_error(error)
-
-    def save(self) -> None:
-        """Do nothing, since `put` writes at once."""
 
 
 def _digest_of(playbook: Playbook) -> str:
