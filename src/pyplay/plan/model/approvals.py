@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.plan.model.steps import WHOLE_TASK, HostPlan, HostStatus, Plan, Step, Verdict
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ class Approvals:
         if not steps:  # the host that was to run a run_once task may have dropped out
             if self._run_once_index is None:
                 self._run_once_index = _index(
-                    step for host_plan in self._plan.hosts.values() for step in host_plan.steps if step.once
+                    step for host_plan in self._plan.hosts.values() for step in host_plan.steps if step.keywords.once
                 )
             steps = _find(self._run_once_index, address, item)
         return sorted(steps, key=lambda step: step.address != address)
@@ -78,7 +78,7 @@ class Approvals:
         if attempt is None:
             return False
         steps = self.host(host).steps
-        start = attempt.address + SEPARATOR
+        start = Address(attempt.address).prefix
         return any(step.verdict is Verdict.UNDECIDED and step.address.startswith(start) for step in steps)
 
     def keys_from(self, host: str, address: str, item: int) -> set[str]:
