@@ -1,4 +1,4 @@
-"""Resume a plain run that has stopped: rehearse it, let the user decide what is in doubt, and go on."""
+"""Resume a plain run that has stopped: check it in a dry run, let the user decide what is in doubt, and go on."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from pyplay.run.opening import open_for_planning, open_project, open_quietly
 from pyplay.run.resume import checkpoint_files, routes
 from pyplay.run.resume.checkpoint import open_file
 from pyplay.run.resume.configuration import restore
-from pyplay.run.resume.dry_run import Findings, Rehearsal
+from pyplay.run.resume.dry_run import DryRun, Findings
 from pyplay.run.resume.fingerprints import environment_digests
 from pyplay.run.resume.model import Checkpoint, Stop
 from pyplay.run.resume.replay import Choices, Replay
@@ -87,23 +87,23 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
             project.secrets.add(text)
         playbooks = load(project)
         choices = Choices(start=request.start, limit=limit, done=done, is_confirmed=request.is_confirmed)
-        rehearsal = _rehearse(project, file.checkpoint(project.vault), choices)
+        dry_run = _dry_run(project, file.checkpoint(project.vault), choices)
         risks = [
-            *_other_surroundings(request, file, restored, rehearsal),
-            *risks_of_later_runs(project, _stopped_in(file, rehearsal)),
+            *_other_surroundings(request, file, restored, dry_run),
+            *risks_of_later_runs(project, _stopped_in(file, dry_run)),
         ]
-        risks += rehearsal.risks.lines()
-        notes = [*rehearsal.notes.lines(), *_kept_settings(request, restored)]
-        lines = [*risks, *rehearsal.edits.lines(), *notes]
-        must_ask = bool(risks or (rehearsal.edits.lines() and request.start is None)) and not request.is_confirmed
+        risks += dry_run.risks.lines()
+        notes = [*dry_run.notes.lines(), *_kept_settings(request, restored)]
+        lines = [*risks, *dry_run.edits.lines(), *notes]
+        must_ask = bool(risks or (dry_run.edits.lines() and request.start is None)) and not request.is_confirmed
         if request.is_check:
-            console.write(project.secrets.mask(_outlook(file, rehearsal, lines, must_ask=must_ask)))
+            console.write(project.secrets.mask(_outlook(file, dry_run, lines, must_ask=must_ask)))
             return 0
         _decide(request, file, lines, console, must_ask=must_ask)
     if checkpoint.was_killed:
-        checkpoint = _with_later_hosts(checkpoint, rehearsal, file.run_id)
-    loops = frozenset(rehearsal.unclear_loops)
-    choices = replace(choices, start=rehearsal.start, answers=rehearsal.answers, confirmed_loops=loops)
+        checkpoint = _with_later_hosts(checkpoint, dry_run, file.run_id)
+    loops = frozenset(dry_run.unclear_loops)
+    choices = replace(choices, start=dry_run.start, answers=dry_run.answers, confirmed_loops=loops)
 
     @contextmanager
     def replaying(context: RunContext) -> Generator[RunContext]:
@@ -113,7 +113,7 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
             yield replay.scheduler_context()
 
     console.remark(f"Resuming run {file.run_id} of {', '.join(project.request.playbooks)}")
-    words, hosts = ("resume", file.run_id), _stopped_in(file, rehearsal)
+    words, hosts = ("resume", file.run_id), _stopped_in(file, dry_run)
     return remembered(
         project, console, "resume", lambda: run_loaded(project, console, playbooks, replaying), words, only=hosts
     )
@@ -133,37 +133,37 @@ def _request_of(file: CheckpointFile, overrides: Mapping[str, Any]) -> RunReques
     return request_of(options, {"verbose": options["verbose"], **overrides, **own})
 
 
-def _rehearse(earlier: Project, checkpoint: Checkpoint, choices: Choices) -> Rehearsal:
-    """Return the concluded rehearsal. It reads the project anew, because a run changes what it has read."""
+def _dry_run(earlier: Project, checkpoint: Checkpoint, choices: Choices) -> DryRun:
+    """Return the concluded dry run. It reads the project anew, because a run changes what it has read."""
     request = replace(earlier.request, planning=True, executor="local")
     has_selection = earlier.options.tags != ("all",) or earlier.options.skip_tags  # callbacks may add tags
     opened = open_for_planning if has_selection else open_quietly
     project, console = opened(request, replace(earlier.caller, reporters=(), on_start=None), earlier=earlier)
-    playbooks, rehearsals, variables_read = load(project), list[Rehearsal](), set(inputs.variables_read)
+    playbooks, dry_runs, variables_read = load(project), list[DryRun](), set(inputs.variables_read)
 
     @contextmanager
-    def rehearsing(context: RunContext) -> Generator[RunContext]:
-        rehearsal = Rehearsal(project, playbooks, context, checkpoint, choices)
-        rehearsals.append(rehearsal)
-        yield rehearsal.scheduler_context()
+    def tracking(context: RunContext) -> Generator[RunContext]:
+        dry_run = DryRun(project, playbooks, context, checkpoint, choices)
+        dry_runs.append(dry_run)
+        yield dry_run.scheduler_context()
 
     try:
-        run_playbooks(project, console, playbooks, mode=plain_mode, needs_addresses=False, tracking=rehearsing)
-    except AuthorError:  # past the places, an error may be due to the tasks that the rehearsal has skipped
-        if not (rehearsals and rehearsals[0].has_found_places()):
+        run_playbooks(project, console, playbooks, mode=plain_mode, needs_addresses=False, tracking=tracking)
+    except AuthorError:  # past the places, an error may be due to the tasks that the dry run has skipped
+        if not (dry_runs and dry_runs[0].has_found_places()):
             raise
-    if rehearsals[0].was_interrupted:
+    if dry_runs[0].was_interrupted:
         raise KeyboardInterrupt
-    rehearsals[0].conclude()
+    dry_runs[0].conclude()
     inputs.variables_read.intersection_update(variables_read)  # the real run may stop before it reads the others
-    return rehearsals[0]
+    return dry_runs[0]
 
 
 def _other_surroundings(
-    request: ResumeRequest, file: CheckpointFile, restored: Restored | None, rehearsal: Rehearsal
+    request: ResumeRequest, file: CheckpointFile, restored: Restored | None, dry_run: DryRun
 ) -> Iterator[str]:
     """Yield how the run would go on in other surroundings than it had."""
-    project, checkpoint = rehearsal.project, rehearsal.checkpoint
+    project, checkpoint = dry_run.project, dry_run.checkpoint
     if restored is None:
         sources = ", ".join(project.options.inventory_sources) or "none"
         yield (
@@ -171,7 +171,7 @@ def _other_surroundings(
             f"host addresses or loop positions; the run would continue with the current values (inventory: {sources}; "
             f"configuration file: {project.settings.config_file or 'none'})"
         )
-    steps = (step for host, steps in checkpoint.steps.items() if not rehearsal.is_held(host) for step in steps)
+    steps = (step for host, steps in checkpoint.steps.items() if not dry_run.is_held(host) for step in steps)
     if checkpoint.was_killed or any(step.unchanged_since for step in steps):
         yield (
             "the run was killed: its commands may still be running, "
@@ -188,24 +188,24 @@ def _other_surroundings(
     added = project.request.extra_vars[len(file.options["extra_vars"]) :]
     variables = parse_extra_vars(added, project.vault, lambda _: None, merging=False)
     chosen, moved = routes.chosen_parts(request.overrides, variables), Findings()
-    for host in rehearsal.contacted_hosts():
-        old, new = checkpoint.routes.get(host), rehearsal.routes.get(host)
+    for host in dry_run.contacted_hosts():
+        old, new = checkpoint.routes.get(host), dry_run.routes.get(host)
         if old and new and (changes := routes.changes(old, new, chosen)):
             moved.add(host, f"has different connection settings: {changes}")
     yield from moved.lines()
 
 
-def _stopped_in(file: CheckpointFile, rehearsal: Rehearsal) -> dict[str, str]:
+def _stopped_in(file: CheckpointFile, dry_run: DryRun) -> dict[str, str]:
     """Return for each host that goes on the id of the run in which it has stopped."""
-    cursors = rehearsal.cursors.items()
+    cursors = dry_run.cursors.items()
     return {
-        host: cursor.stop.run if cursor.stop else file.run_id for host, cursor in cursors if rehearsal.takes_part(host)
+        host: cursor.stop.run if cursor.stop else file.run_id for host, cursor in cursors if dry_run.takes_part(host)
     }
 
 
-def _with_later_hosts(checkpoint: Checkpoint, rehearsal: Rehearsal, run_id: str) -> Checkpoint:
+def _with_later_hosts(checkpoint: Checkpoint, dry_run: DryRun, run_id: str) -> Checkpoint:
     """Return a killed run's `checkpoint` with the hosts of the plays that it had not begun, so `--limit` keeps them."""
-    hosts = [host for _, hosts in rehearsal.plays for host in hosts if host not in checkpoint.steps]
+    hosts = [host for _, hosts in dry_run.plays for host in hosts if host not in checkpoint.steps]
     stops = dict.fromkeys(hosts, Stop(description="stopped before its first task", run=run_id))
     return replace(
         checkpoint, steps={**checkpoint.steps, **dict.fromkeys(hosts, ())}, stops={**checkpoint.stops, **stops}
@@ -217,10 +217,10 @@ def _kept_settings(request: ResumeRequest, restored: Restored | None) -> list[st
     return [f"these settings keep their values from the original run: {', '.join(names)}"] if names else []
 
 
-def _outlook(file: CheckpointFile, rehearsal: Rehearsal, lines: Sequence[str], *, must_ask: bool) -> str:
+def _outlook(file: CheckpointFile, dry_run: DryRun, lines: Sequence[str], *, must_ask: bool) -> str:
     """Return the text of `--check`."""
-    places, checkpoint = Findings(), rehearsal.checkpoint
-    for host, place in sorted(rehearsal.outlook.items()):
+    places, checkpoint = Findings(), dry_run.checkpoint
+    for host, place in sorted(dry_run.outlook.items()):
         pending = checkpoint.stops[host].pending if host in checkpoint.stops else ()
         handlers = ", ".join(checkpoint.handler_labels.get(key, key) for key in pending)
         places.add(host, place + (f"; pending handlers: {handlers}" if handlers else ""))

@@ -22,7 +22,8 @@ VERSION = 6
 """Version 2 adds the status `rescued`. Version 3 adds the entries for `status` and for `resume`.
 
 Version 4 has `attempts` and `notes`; see `old_logs`. Version 5 adds `unrefreshed` and `undoes`.
-Version 6 adds `left_early`, and has debts among the pending handlers. It may have `mended`, which a reader can skip.
+Version 6 adds `left_early`, and has other pending work among the handlers. It may have `mended`, which a reader can
+skip.
 """
 PROGRESS = "progress"
 _PROGRESS_LINE = f'[["{PROGRESS}",'.encode()

@@ -305,13 +305,20 @@ class PendingTracker(ForwardingObserver):
                 self._of_removal = work
             self._warn_unless_done(task, result)
 
+    def fails_at_removed(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+        """Whether the failed `result` is that of a pending handler, and names something that `with_removed` added."""
+        if iterator.state(result.host).phase is not Phase.HANDLERS:
+            return False
+        work = self._hosts[result.host].pending.get(handler_key(task))
+        return work is not None and _names_removed(result, work)
+
     def _warn_unless_done(self, handler: Task, result: TaskResult) -> None:
         """Warn if `result` shows that a `handler` of an earlier run has not done its work."""
         if result.skipped:
             message = f"the pending handler '{handler.label}' was skipped on {result.host}, and will not be retried"
             hint = "an earlier run notified this handler; if its action is still needed, perform it manually"
             self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
-        elif result.failed and self._of_removal and _fails_at_removed(self._of_removal, result):
+        elif result.failed and self._of_removal and _names_removed(result, self._of_removal):
             self.complete(result.host, handler)
             message = f"the handler '{handler.label}' depends on a removed resource, and will not be retried"
             hint = "check that the removal took effect without this handler"
@@ -368,7 +375,7 @@ def with_removed(work: PendingWork, names: Sequence[str]) -> PendingWork:
     return work._replace(removed=(*work.removed, *map(name_digest, spellings)))
 
 
-def _fails_at_removed(work: PendingWork, result: TaskResult) -> bool:
+def _names_removed(result: TaskResult, work: PendingWork) -> bool:
     """Whether a failure names something that `with_removed` has added to `work`."""
     texts = (str(result.result.get(key))[:_MAX_SEARCHED] for key in ("cmd", "msg", "stderr"))
     command, *messages = (re.findall(r"[\w.@+/-]*\w", text) for text in texts)

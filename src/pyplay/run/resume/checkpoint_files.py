@@ -61,7 +61,7 @@ def _has_expired(name: str) -> bool:
 
 def project_part() -> str:
     """Return the part of a name that stands for the working directory. Raises OSError."""
-    return f".{_digest(os.getcwd())}."
+    return f".{name_digest(os.getcwd())}."
 
 
 def name_for(run_id: str, project: Project) -> str:
@@ -73,7 +73,7 @@ def name_for(run_id: str, project: Project) -> str:
     selection = (paths, request.limit, *tags, request.start_at_task)
     if request.extra_vars:
         selection += (_keyed_digest(repr([*request.extra_vars])),)
-    return run_id + project_part() + _digest(repr(selection))
+    return run_id + project_part() + name_digest(repr(selection))
 
 
 def tidy(succeeded: Project | None = None) -> None:
@@ -93,7 +93,3 @@ def _keyed_digest(text: str) -> str:
     except AuthorError:
         return ""
     return key.derive("checkpoint name").digest(text.encode("utf-8", "surrogatepass")) if key else ""
-
-
-def _digest(text: str) -> str:
-    return name_digest(text)

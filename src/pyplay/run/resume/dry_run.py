@@ -11,6 +11,7 @@ playbooks first go through the scheduler once with every unfinished task skipped
 from __future__ import annotations
 
 import os
+from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -22,8 +23,8 @@ from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.shown import MAX_NAMED_HOSTS, some_of
 from pyplay.run.resume.fingerprints import DEFINITION, FILE, LOOP, VARIABLE, differences, removed_items
+from pyplay.run.resume.journal import names_set_by
 from pyplay.run.resume.model import RUN_AGAIN
-from pyplay.run.resume.picked_hosts import PickedHosts, was_skipped
 from pyplay.run.resume.replay import Replay
 from pyplay.run.resume.routes import delegates_of, routes_of
 from pyplay.tasks.contract.messages import TaskResult
@@ -36,11 +37,13 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play, Task
     from pyplay.run.history.pending_work import PendingWork
     from pyplay.run.project import Project
-    from pyplay.run.resume.cursor import Revision
+    from pyplay.run.resume.cursor import Cursor, Revision
+    from pyplay.run.resume.fingerprints import Fingerprints
     from pyplay.run.resume.model import Checkpoint, Step, StepKey
     from pyplay.run.resume.replay import Choices
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.render import Renderer
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.contract.messages import Round
 
@@ -55,6 +58,7 @@ _DOUBTS = {
 }
 _MAX_LABEL = 60
 _MAX_NAMED_ITEMS = 20  # more than are ever sent ahead
+_REMAINING_HOSTS = frozenset({"ansible_play_hosts", "ansible_play_batch", "play_hosts"})
 
 
 def _is_of(part: str, variables: Collection[str]) -> bool:
@@ -100,7 +104,7 @@ class Findings:
         return [f"{some_of([*hosts], most)}: {statement}" for statement, hosts in self._hosts.items()]
 
 
-class Rehearsal(Replay):
+class DryRun(Replay):
     """A replay in which every task without a step is skipped. `choices.start` is the value of `--from`.
 
     Attributes:
@@ -247,7 +251,7 @@ class Rehearsal(Replay):
             self._compare_steps()
 
     def _compare_steps(self) -> None:
-        # The tasks that the rehearsal skips register values, too.
+        # The tasks that the dry run skips register values, too.
         registers = (task.register for task in self.context.loader.tasks.values())
         produced = self.checkpoint.produced.union(name for name in registers if isinstance(name, str))
         if self._has_compared:
@@ -401,7 +405,7 @@ class Rehearsal(Replay):
         return {host for _, hosts in self.plays for host in hosts}
 
     def _lost_places(self) -> Findings:
-        """Return the hosts that the rehearsal has not brought to where they stopped."""
+        """Return the hosts that the dry run has not brought to where they stopped."""
         lost, matched = Findings(), self._matched_hosts()
         for host, cursor in self.cursors.items():
             if (
@@ -436,3 +440,62 @@ class Rehearsal(Replay):
         if not any(cursor.is_rewound for cursor in self.cursors.values()):
             hint = "--from can only restart at an earlier task; to skip a task, add `when: false` to it"
             raise AuthorError.of("resume-from", f"no host reached '{self._start_name}'", help=hint)
+
+
+class PickedHosts:
+    """Finds the steps of `checkpoint` whose condition picked another host because the resumed one was out of the play.
+
+    `when: inventory_hostname == ansible_play_hosts[0]` is the usual form. With the first host back, it holds for that
+    one, and the task would run a second time.
+    """
+
+    def __init__(self, checkpoint: Checkpoint, fingerprints: Fingerprints, cursors: Mapping[str, Cursor]) -> None:
+        self._produced, self._fingerprints, self._cursors = checkpoint.produced, fingerprints, cursors
+        ran = ({step.key for step in steps if not was_skipped(step)} for steps in checkpoint.steps.values())
+        self._host_counts = Counter(key for keys in ran for key in keys)
+        self._derived: dict[str, StepKey] = {}  # the variables that a task has computed from the remaining hosts
+        self._conditions: dict[int, list[tuple[Any, set[str]]]] = {}  # by task id, with the variables that matter
+
+    def also_picked(self, host: str, step: Step, task: Task, others: Iterable[str], renderer: Renderer) -> list[str]:
+        """Return those of the unfinished `others` that the condition of `task` may pick in place of `host`."""
+        traits = traits_of(task.resolved_action)
+        if task.id not in self._conditions:
+            self._conditions[task.id] = [
+                (when, names) for when in task.when if (names := self._reads(task, host, when))
+            ]
+        if not traits.contacts_host and (names := names_set_by(step.outcome)) and self._reads(task, host):
+            self._derived.update(dict.fromkeys(names, step.key))
+        conditions = self._conditions[task.id]
+        if (
+            not conditions
+            or was_skipped(step)
+            or task.run_once is True
+            or not (traits.contacts_host or traits.statement)
+        ):
+            return []
+        sources = {self._derived[name] for _, names in conditions for name in names - _REMAINING_HOSTS}
+
+        def holds(on: str) -> bool | None:
+            if not all(self._cursors[on].knows(source) for source in sources):
+                return None  # the dry run does not compute variables
+            try:
+                return renderer.conditions([when for when, _ in conditions], on, task)
+            except AuthorError:
+                return None
+
+        still_holds = None if sources else holds(host)
+        # It would pick `host` again. If that is unknown, a task that ran on several hosts has not picked just one.
+        if still_holds or (still_holds is None and self._host_counts[step.key] > 1):
+            return []
+        return [other for other in others if not self._cursors[other].knows(step.key) and holds(other) is not False]
+
+    def _reads(self, task: Task, host: str, condition: Any = None) -> set[str]:
+        """Return the variables that make `task`, or its `condition`, depend on the remaining hosts."""
+        names = self._fingerprints.variables_of(task, host, self._produced, condition)
+        return names & {*_REMAINING_HOSTS, *self._derived}
+
+
+def was_skipped(step: Step) -> bool:
+    """Whether the task of `step` was skipped."""
+    outcome = step.outcome
+    return outcome.skipped if isinstance(outcome, TaskResult) else outcome is not None and outcome[1]

@@ -6,6 +6,9 @@ sends it back. A host that `--limit` leaves out is *held*: it replays its steps,
 The scheduler starts at the first task, as in any run. `Replay.rounds` takes each task that a host has finished out of
 what is sent to the workers, and `_AnsweringPool` returns its stored result instead. The scheduler thus rebuilds its
 variables, includes and notifications itself, and none of its state has to be stored.
+
+The output and the recap show only what a resumed run really does. The scheduler cannot tell a replayed result from a
+real one, so it gets `_QuietReporter` and `_QuietStats` in place of its announcer and its statistics.
 """
 
 from __future__ import annotations
@@ -26,15 +29,16 @@ from pyplay.run.resume.cursor import Cursor
 from pyplay.run.resume.fingerprints import Fingerprints, include_items, step_address
 from pyplay.run.resume.journal import ProgressJournal, may_report_change
 from pyplay.run.resume.model import Stop
-from pyplay.run.resume.quiet import QuietReporter, QuietStats
+from pyplay.scheduler.announcer import Announcer
 from pyplay.scheduler.outcome import skip
+from pyplay.scheduler.stats import HostCounts, Stats
 from pyplay.tasks.contract.messages import ItemResult, LoopStart, TaskResult
 from pyplay.tasks.finished_items import FinishedItems, RepeatedWork, ResumedRound
 from pyplay.tasks.keywords import notifications_of
 from pyplay.tasks.loops import evaluate_loop, has_loop
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.language.inventory.model import Inventory
     from pyplay.language.playbook.model import Play
@@ -117,8 +121,8 @@ class Replay(ProgressJournal):
         self._pending_now: dict[str, dict[str, PendingWork]] = {}  # by host; see `_pending_of`
         self._pool = _AnsweringPool(context.pool)
         self._replayed: set[tuple[str, int]] = set()  # by host and task id, unless the task has run since
-        self._reporter = QuietReporter(context.reporter, self._replayed, self._is_live)
-        self._stats = QuietStats(context.stats)
+        self._reporter = _QuietReporter(context.reporter, self._replayed, self._is_live)
+        self._stats = _QuietStats(context.stats)
         self.context = replace(context, reporter=self._reporter)
 
     def scheduler_context(self) -> RunContext:
@@ -536,3 +540,93 @@ class _AnsweringPool:
                 result = self.revisers.pop(key)(answer, self._digests.pop(key, ()))
                 self._given[id(result)] = result
                 yield result
+
+
+class _QuietReporter(Announcer):
+    """Takes the place of `announcer`. A task's banner is held back until there is something to show under it.
+
+    `replayed` holds the pairs (host, task id) whose latest result was replayed.
+    """
+
+    def __init__(
+        self, announcer: Announcer, replayed: Container[tuple[str, int]], is_live: Callable[[str], bool]
+    ) -> None:
+        super().__init__(announcer._reporter, announcer._tasks, detailed=announcer._detailed)  # noqa: SLF001  # its base
+        self._replayed, self._is_live = replayed, is_live
+        self._banner: tuple[int, dict[str, Any]] | None = None
+
+    def _show_banner(self, task_id: int) -> None:
+        if self._banner is not None and self._banner[0] == task_id:
+            fields, self._banner = self._banner[1], None
+            super().task_started(task_id, **fields)
+
+    def _shows(self, host: str, task_id: int) -> bool:
+        if (host, task_id) in self._replayed:
+            return False
+        self._show_banner(task_id)
+        return True
+
+    def task_started(self, task_id: int = 0, **fields: Any) -> None:
+        """Hold the banner back."""
+        self._banner = task_id, fields
+
+    def task_sent(self, task_id: int, hosts: Sequence[str]) -> None:
+        """Do nothing, since it is not yet known which of `hosts` run the task. `task_runs` follows for those."""
+
+    def task_runs(self, task_id: int, hosts: Sequence[str]) -> None:
+        """Announce that `hosts` really run the task."""
+        self._show_banner(task_id)
+        super().task_sent(task_id, hosts)
+
+    def item_ended(self, item: ItemResult, *, action: str) -> None:
+        """Announce an item that this run has run."""
+        if self._shows(item.host, item.task_id):
+            super().item_ended(item, action=action)
+
+    def host_ended(self, result: TaskResult, *, action: str) -> None:
+        """Announce a result that was not replayed."""
+        if self._shows(result.host, result.task_id):
+            super().host_ended(result, action=action)
+
+    def include_resolved(self, result: TaskResult, *, action: str) -> None:
+        """Announce an include that was not replayed."""
+        if self._shows(result.host, result.task_id):
+            super().include_resolved(result, action=action)
+
+    def included(self, path: str, hosts: Sequence[str], label: Any, task_id: int = 0) -> None:
+        """Announce an included file for the hosts that did not replay the include."""
+        if shown := [host for host in hosts if self._shows(host, task_id)]:
+            super().included(path, shown, label, task_id)
+
+    def notified(self, task_id: int, host: str, handlers: Sequence[Task], withdrawn: Sequence[Task] = ()) -> None:
+        """Announce a notification that was not replayed."""
+        if (host, task_id) not in self._replayed:
+            super().notified(task_id, host, handlers, withdrawn)
+
+    def meta_acted(self, action: str, hosts: Sequence[str], task_id: int = 0) -> None:
+        """Announce a meta action, unless it concerns only hosts that are still being replayed."""
+        if not hosts or any(map(self._is_live, hosts)):
+            self._show_banner(task_id)
+            super().meta_acted(action, hosts, task_id)
+
+
+class _QuietStats(Stats):
+    """Counts into `stats`, except for the hosts that are muted."""
+
+    def __init__(self, stats: Stats) -> None:
+        self.hosts, self.custom = stats.hosts, stats.custom
+        self._muted = set[str]()
+
+    def mute(self, host: str, *, is_muted: bool) -> None:
+        """Say whether the following results of `host` are left out."""
+        if is_muted:
+            self._muted.add(host)
+        else:
+            self._muted.discard(host)
+
+    def interrupted(self, host: str, *, changed: bool = False) -> None:
+        """List `host` in the recap, even if it was only replayed so far."""
+        super()._counts_of(host).changed += changed
+
+    def _counts_of(self, host: str) -> HostCounts:
+        return HostCounts() if host in self._muted else super()._counts_of(host)

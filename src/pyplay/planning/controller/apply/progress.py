@@ -9,7 +9,7 @@ from pyplay.plan.model.basis import planned_hosts
 from pyplay.planning.controller.apply.failures import Failures
 from pyplay.planning.controller.apply.pending_work import ApplyTracker
 from pyplay.removal.prune_plan import restricting_option
-from pyplay.run.history.pending_work import from_stored_form
+from pyplay.run.history.pending_work import from_stored_form, stored_form
 from pyplay.run.resume.unfinished import RunProgress, unfinished_hosts
 
 if TYPE_CHECKING:
@@ -115,6 +115,10 @@ class ApplyProgress(RunProgress):
         self.pending.carry_over(host, from_stored_form(handlers), changed)
         for work in from_stored_form(handlers):
             self.pending.store.add(host, work)
+
+    def of(self, host: str) -> dict[str, str]:
+        """The former interface, until `batch_prune` uses `pending`."""
+        return stored_form(self.pending.of(host).values())
 
     def write(self) -> None:
         """The former interface, until `batch_prune` uses `pending`."""
