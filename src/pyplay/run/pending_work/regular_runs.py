@@ -37,7 +37,7 @@ class RegularRunTracker(PendingTracker):
     `warn` shows a warning. `on_change` is called with the host, the key and the work or None of each change.
 
     Attributes:
-        playbook: The name of the current playbook, or "" before the first.
+        playbook: The name of the current playbook, or None before the first.
         history, ledger: Further stores, which the caller may set before the first playbook.
     """
 
@@ -53,7 +53,7 @@ class RegularRunTracker(PendingTracker):
         self._runs_earlier = project.request.run_pending_handlers or project.settings.run_pending_handlers
         # Without the option, only a resumed run carries handlers over, and those are its own.
         super().__init__(context.observer, None, warn if self._runs_earlier and not is_dry else lambda _: None)
-        self.playbook = ""
+        self.playbook: str | None = None
         self.history: HistoryRecorder | None = None
         self.ledger: LedgerBackend | None = None
         self._project, self._context, self._is_dry = project, context, is_dry
