@@ -94,15 +94,22 @@ class PendingTracker(ForwardingObserver):
         """Return the pending handlers of `host`, by key."""
         return self._hosts[host].pending
 
-    def carry_over(self, host: str, handlers: Iterable[PendingWork], changed_results: Iterable[str] = ()) -> None:
-        """Have `host` run the `handlers` of an earlier run or a removal. They see the `changed_results` as changed."""
+    def carry_over(self, host: str, handlers: Iterable[PendingWork]) -> None:
+        """Have `host` run the `handlers` that an earlier run left pending."""
         state = self._hosts[host]
-        state.changed_results.update(changed_results)
         for work in handlers:
             state.unnotified[work.key] = work
             state.left_over.add(work.key)
             state.notifiers.add(work.notifier)
             self._set(host, work.key, work)
+
+    def carry_over_new(self, host: str, handlers: Iterable[PendingWork], changed_results: Iterable[str] = ()) -> None:
+        """Store and carry over `handlers`, such as those of a removal. They see the `changed_results` as changed."""
+        self._hosts[host].changed_results.update(changed_results)
+        for work in handlers:
+            self.carry_over(host, [work])
+            if self._store is not None:
+                self._store.add(host, work)
 
     def add(self, host: str, work: PendingWork) -> None:
         """Make a handler pending on `host`. The handler of a removal passes its cause on to those that it notifies."""
@@ -222,10 +229,7 @@ class PendingTracker(ForwardingObserver):
     def _replace(self, host: str, old: PendingWork, handlers: Iterable[Task]) -> None:
         """Carry `handlers` over in place of `old`."""
         del self._hosts[host].unnotified[old.key]
-        for work in map(old.for_handler, handlers):
-            self.carry_over(host, [work])
-            if self._store is not None:
-                self._store.add(host, work)
+        self.carry_over_new(host, map(old.for_handler, handlers))
         self._withdraw(host, old)
 
     def _notify_due(self, iterator: PlayIterator, host: str, flush: Task, handlers: Mapping[str, Task]) -> None:

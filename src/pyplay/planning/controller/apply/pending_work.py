@@ -51,6 +51,7 @@ if TYPE_CHECKING:
     from pyplay.planning.controller.apply.apply_observer import ApplyObserver
     from pyplay.recording.controller.recorded_runs import Recording
     from pyplay.run.console import Console
+    from pyplay.run.pending_work.store import PendingStore
     from pyplay.run.project import Project
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
@@ -61,6 +62,8 @@ if TYPE_CHECKING:
 class ApplyTracker(PendingTracker):
     """Tracks the pending work of an apply. Without a `recording`, it keeps only handlers, as a regular run does."""
 
+    _store: PendingStore  # an apply always has one
+
     def __init__(
         self,
         project: Project,
@@ -69,10 +72,8 @@ class ApplyTracker(PendingTracker):
         observer: ApplyObserver,
         recording: Recording | None,
     ) -> None:
-        self.store = pending_store(
-            project, console, recording and recording.ledger, recording.stack if recording else ""
-        )
-        super().__init__(observer, self.store, console.warn)
+        ledger, stack = (recording.ledger, recording.stack) if recording else (None, "")
+        super().__init__(observer, pending_store(project, console, ledger, stack), console.warn)
         self._project = project
         self._recording = recording
         self._plan = plan = observer.plan
@@ -100,16 +101,16 @@ class ApplyTracker(PendingTracker):
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Take responsibility for the earlier handlers of `hosts`, and tell the store which playbook is running."""
         for host in hosts:
-            self.store.adopt(host, self._unadopted.pop(host, ()))
+            self._store.adopt(host, self._unadopted.pop(host, ()))
         self.save()
-        self.store.playbook = playbook_name(self._project, self._playbook_of[play.id])
+        self._store.playbook = playbook_name(self._project, self._playbook_of[play.id])
         super().play_began(play, hosts)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Count `task` as cut off until it answers, so that even a crash leaves that on record."""
         if irreversible_on := self._irreversible_on.get(stable_address(task.address)):
             for host in irreversible_on.intersection(host for each in rounds for host in each.hosts):
-                self.store.add(host, cut_off_work(task.address, self._name_of(task)))
+                self._store.add(host, cut_off_work(task.address, self._name_of(task)))
         return super().rounds(iterator, task, rounds)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
@@ -137,11 +138,11 @@ class ApplyTracker(PendingTracker):
         if self._recording is not None:
             complete = [host for host in finished if host not in self.passed_by]
             for host in complete:
-                for work in self.store.other_work(host):
+                for work in self._store.other_work(host):
                     if work.kind is not PendingKind.UNIT:
-                        self.store.discard(host, work)
-            discard_ended_units(self._project, self._recording.ledger, self.store, complete)
-            self.store.log_other_work(self._plan.hosts)
+                        self._store.discard(host, work)
+            discard_ended_units(self._project, self._recording.ledger, self._store, complete)
+            self._store.log_other_work(self._plan.hosts)
         self.drop_handlers(host for host in finished if host not in keeping_handlers)
         self.save()
 
@@ -152,9 +153,9 @@ class ApplyTracker(PendingTracker):
         if host in self._irreversible_on.get(stable_address(task.address), ()):
             work = cut_off_work(task.address, self._name_of(task))
             if has_run:
-                self.store.discard(host, work)
+                self._store.discard(host, work)
             else:  # if the task was cut off in an earlier run, only running it now makes up for that
-                self.store.withdraw(host, work)
+                self._store.withdraw(host, work)
 
     def _follow_changes(self, recording: Recording, task: Task, result: TaskResult) -> None:
         """Note which changes `task` has loaded, and which ones its variables hold."""
@@ -183,7 +184,7 @@ class ApplyTracker(PendingTracker):
         loads = [load_work(task.address, step.key, self._name_of(task)) for step in changed]
         if key in self._needed_load_before:
             for work in loads:
-                self.store.add(result.host, work)
+                self._store.add(result.host, work)
         loads += self._planned_loads.get((result.host, key), ())
         return {key: loads} if loads else {}
 
@@ -195,9 +196,9 @@ class ApplyTracker(PendingTracker):
         has_failed = (result.failed or result.unreachable) and not result.ignored
         for work in chain.from_iterable(changes.values()):
             if has_failed or result.includes:  # the included tasks are still to come
-                self.store.add(result.host, work)
+                self._store.add(result.host, work)
             else:
-                self.store.discard(result.host, work)
+                self._store.discard(result.host, work)
 
 
 def _hides_change(task: Task, result: TaskResult) -> bool:

@@ -112,9 +112,7 @@ class ApplyProgress(RunProgress):
 
     def add_removed(self, host: str, handlers: Mapping[str, str], changed: Iterable[str]) -> None:
         """The former interface, until `batch_prune` uses `pending`."""
-        self.pending.carry_over(host, from_stored_form(handlers), changed)
-        for work in from_stored_form(handlers):
-            self.pending.store.add(host, work)
+        self.pending.carry_over_new(host, from_stored_form(handlers), changed)
 
     def of(self, host: str) -> dict[str, str]:
         """The former interface, until `batch_prune` uses `pending`."""
