@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
+from pyplay.run.history.pending_work import name_digest
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project
@@ -60,7 +61,7 @@ def _has_expired(name: str) -> bool:
 
 def project_part() -> str:
     """Return the part of a name that stands for the working directory. Raises OSError."""
-    return f".{_digest(os.getcwd())}."
+    return f".{name_digest(os.getcwd())}."
 
 
 def name_for(run_id: str, project: Project) -> str:
@@ -72,7 +73,7 @@ def name_for(run_id: str, project: Project) -> str:
     selection = (paths, request.limit, *tags, request.start_at_task)
     if request.extra_vars:
         selection += (_keyed_digest(repr([*request.extra_vars])),)
-    return run_id + project_part() + _digest(repr(selection))
+    return run_id + project_part() + name_digest(repr(selection))
 
 
 def tidy(succeeded: Project | None = None) -> None:
@@ -92,9 +93,3 @@ def _keyed_digest(text: str) -> str:
     except AuthorError:
         return ""
     return key.derive("checkpoint name").digest(text.encode("utf-8", "surrogatepass")) if key else ""
-
-
-def _digest(text: str) -> str:
-    from pyplay.run.resume.pending_handlers import name_digest  # noqa: PLC0415  # it imports the scheduler
-
-    return name_digest(text)
