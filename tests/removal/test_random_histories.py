@@ -1,6 +1,7 @@
 """A project is edited, meets accidents, and is planned, applied, pruned, undone and destroyed. A model judges the disk.
 
 Any one source that an apply has read may be withheld from a prune. Older checkouts prune, and saved plans come late.
+A playbook has one or two plays, which may have `serial`. A regular run may have built the hosts.
 The model fails if something wanted is lost, and also if something that was dropped on purpose stays.
 """
 
@@ -21,13 +22,13 @@ from pathlib import Path
 
 import pytest
 from command_line import CommandLine
-from edited_project import EDITS, HOSTS, KINDS, PLAYBOOKS, Project
+from edited_project import EDITS, HOSTS, KINDS, PLACES, PLAYBOOKS, Project
 from hypothesis import HealthCheck, Phase, note, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 from seeds import SEED, seeds
 
-ACCIDENTS = ("source", "limit", "dead", "kill")
+ACCIDENTS = ("source", "limit", "dead", "kill", "fail")
 NUMBERS = st.integers(0, 20)
 CHANGES = st.lists(
     st.tuples(st.sampled_from((*EDITS, "delete", "item", "by hand")), NUMBERS, NUMBERS), min_size=1, max_size=4
@@ -205,9 +206,18 @@ class History(RuleBasedStateMachine):
         if words:
             self.check_nothing_is_left(stack, wanted.keys(), self.project.dormant_tasks(stack))
 
-    @initialize(tasks=st.lists(st.tuples(st.integers(0, len(KINDS) - 1), NUMBERS), min_size=2, max_size=4))
-    def first_apply(self, tasks):
-        self.change(("add", *task) for task in tasks)
+    @initialize(
+        tasks=st.lists(st.tuples(st.integers(0, len(KINDS) - 1), NUMBERS), min_size=2, max_size=4),
+        serials=st.tuples(NUMBERS, NUMBERS),
+        built=st.sampled_from((0, 0, 1, 4)),
+    )
+    def first_apply(self, tasks, serials, built):
+        """A regular run has made the resources of the first `built` tasks."""
+        additions = [("add", *task) for task in tasks]
+        self.change([("serial", *serials)])
+        if built:
+            self.plain_run(additions[:built], PLAYBOOKS[0])
+        self.change(additions[built:])
         self.applied(PLAYBOOKS[0])
 
     @rule(changes=CHANGES, stack=STACKS)
@@ -218,7 +228,10 @@ class History(RuleBasedStateMachine):
     @rule(changes=CHANGES, place=NUMBERS, beside=st.sampled_from(("content", "parameter", "play", "rename")))
     def rename_a_file_under_a_handler_that_refuses_two(self, changes, place, beside):
         stack, project = PLAYBOOKS[0], self.project
-        self.change([*changes, ("add", KINDS.index("file"), place)])
+        self.change(changes)
+        if any(task.place == "second play" for task in project.tasks):  # only the last play's handlers are retried
+            place = PLACES.index("second play")
+        self.change([("add", KINDS.index("file"), place)])
         self.applied(stack, "--prune", "--max-prune=0")
         project.tasks[-1] = replace(project.tasks[-1], is_checked=True)
         self.change([("file name", -1, 0)])

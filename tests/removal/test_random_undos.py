@@ -5,6 +5,8 @@ An apply of the earlier project then leaves the earlier host, without drift and 
 
 The host is a directory. Its service is a handler that copies the directory, as a daemon reads its configuration. Its
 firewall is a command that loads the rules if they have changed.
+
+A second generator draws a fleet: several plays with `serial` and failure limits, on hosts that fail at random steps.
 """
 
 import base64
@@ -204,3 +206,106 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
         assert (pyplay.root / "loaded").read_text() == "".join(path.read_text() for path in sorted(host.glob("rules*")))
     assert (status := pyplay("status", "-i", "localhost,", "--exit-code")).code == 0, status.out
     assert (drift := pyplay("drift")).code == 0, drift.out
+
+
+FLEET = ("a", "b", "c")
+HERE, ME = "{{ playbook_dir }}", "{{ inventory_hostname }}"
+LIMITS = ({}, {}, {"max_fail_percentage": 50}, {"max_fail_percentage": 10}, {"any_errors_fatal": True})
+
+
+def step(name, play, then="true"):
+    """Return a task that logs its outcome. It fails if the file `fail.NAME.PLAY.HOST` exists."""
+    log = f"{play} {ME} >>events"
+    script = f"if test -e fail.{name}.{play}.{ME}; then echo failed {log}; exit 1; fi; {then}; echo {name} {log}"
+    return {"name": f"{name} {play}", "shell": f"cd {HERE}; {script}", "changed_when": False}
+
+
+def draw_plays(rng):
+    """Return the keywords of each play. At least one is a rolling play."""
+    serials = [rng.choice([1, 2, [1, 2]]), *(rng.choice([0, 1, 2]) for _ in range(rng.randrange(3)))]
+    rng.shuffle(serials)
+    orders, patterns = ("inventory", "reverse_sorted"), ("all", "all", "!a")
+    return [
+        {"serial": serial, "order": rng.choice(orders), "hosts": rng.choice(patterns), **rng.choice(LIMITS)}
+        for serial in serials
+    ]
+
+
+def fleet_play(number, keywords, version, parts):
+    """Return a play whose service loads its files when it restarts. A rolling play drains each host for that."""
+    configure = {"dest": f"{HERE}/host/{ME}.{number}.{{{{ item }}}}", "content": str(version)}
+    load = f"cat host/{ME}.{number}.* >running/{ME}.{number}"
+    play = {
+        "name": f"Play {number}",
+        "gather_facts": False,
+        "tasks": [{"name": "Configure", "copy": configure, "loop": parts, "notify": f"restart {number}"}],
+        "handlers": [step("restart", number, load)],
+    }
+    if keywords["serial"]:
+        play |= {"pre_tasks": [step("out", number)], "post_tasks": [step("in", number)]}
+    return play | keywords
+
+
+def check_rollout(events, plays, drained):
+    """Check the `events` of one command by the rules of a regular run, and update the `drained` hosts."""
+    failed, taken_out = set(), set()
+    for name, number, host in map(str.split, events):
+        serial = plays[int(number)]["serial"]
+        assert host not in failed, f"{host} continues after a failure"
+        if name == "failed":
+            failed.add(host)
+        elif name == "out":
+            drained.add((number, host))
+            taken_out.add((number, host))
+            size = max(serial) if isinstance(serial, list) else serial
+            assert len({each for play, each in taken_out if play == number} - failed) <= size or failed
+        elif name == "in":
+            drained.discard((number, host))
+            taken_out.discard((number, host))
+        else:
+            assert not serial or (number, host) in drained, f"{host} restarts while it is in service"
+
+
+@pytest.mark.parametrize("seed", seeds(range(8), 100))
+def test_a_rolling_undo_leaves_the_fleet_as_it_was(pyplay, seed):
+    def run(*words, failing=None):
+        pyplay.write({"events": ""} | ({failing: ""} if failing else {}))
+        done = pyplay(*words)
+        events = (pyplay.root / "events").read_text().splitlines()
+        with (pyplay.root / "output").open("a") as output:  # for whoever looks into a failure
+            output.write(f"{words} {failing} {events}\n{done.out}{done.err}\n")
+        check_rollout(events, plays, drained)
+        if failing:
+            (pyplay.root / failing).unlink()
+        if any(event.startswith("failed") for event in events):
+            assert done.code == 2
+        return done.code
+
+    def write(version, parts):
+        written = [fleet_play(number, keywords, version, parts) for number, keywords in enumerate(plays)]
+        pyplay.write({"site.yml": json.dumps(written)})
+
+    def draw_failure():
+        name = f"fail.{rng.choice(['out', 'restart', 'in'])}.{rng.randrange(len(plays))}.{rng.choice(FLEET)}"
+        return rng.choice([None, name, name])
+
+    def state():
+        return state_of(pyplay.root / "host"), state_of(pyplay.root / "running")
+
+    rng, drained = random.Random(f"fleet {seed}"), set()
+    plays, inventory = draw_plays(rng), "".join(f"{host} ansible_connection=local\n" for host in FLEET)
+    pyplay.write({"ansible.cfg": "[defaults]\ninventory = hosts\n", "hosts": inventory})
+    pyplay.write({"host/.keep": "", "running/.keep": ""})
+    write(1, ["main", "extra"])
+    for words in rng.choice([[()], [("apply", "--auto-approve")], [(), ("apply", "--auto-approve")]]):
+        assert run(*words, "site.yml") == 0
+    before = state()
+
+    write(2, rng.choice([["main"], ["main", "extra"], ["main", "new"]]))
+    run("apply", "site.yml", "--prune", "--auto-approve", failing=draw_failure())
+    undo = "undo", "last", "--auto-approve", "--run-pre-post-tasks"
+    if run(*undo, failing=draw_failure()):
+        assert run(*undo) == 0
+    assert (state(), drained) == (before, set())
+    rows = json.loads(pyplay("status", "--json").out)["rows"]
+    assert not [row for row in rows if row["pending_handlers"]]

@@ -16,10 +16,11 @@ KINDS = (
     "from_option", "dormant", "listed", "from_environment", "file", "guarded", "from_inventory", "from_file", "lines",
     "peers", "from_group_vars", "from_vars_file", "from_directory", "from_option_file",
 )  # fmt: skip
-PLACES = ("play", "role", "include")
+PLACES = ("play", "role", "include", "second play")
+SERIALS = (0, 1, 2)
 EDITS = (
     "add", "delete", "rename", "move", "item", "switch", "content", "host", "role", "playbook", "play", "parameter",
-    "file name",
+    "file name", "serial",
 )  # fmt: skip
 _KILL = """import json, os, sqlite3
 for (body,) in sqlite3.connect('.pyplay/ledger.db').execute('SELECT body FROM pyplay_holders').fetchall():
@@ -126,6 +127,7 @@ class Project:
     role_renamings: int = 0
     play_renamings: int = 0
     role_parameter: int = 0
+    serials: tuple[int, int] = (0, 0)  # of the two plays
     added: int = 0
 
     def wants(self, playbook):
@@ -151,6 +153,8 @@ class Project:
             self.members ^= {HOSTS[1 + which % 2]}
         elif edit == "play":
             self.play_renamings += 1
+        elif edit == "serial":
+            self.serials = SERIALS[which % len(SERIALS)], SERIALS[how % len(SERIALS)]
         elif edit == "parameter":
             self.role_parameter += 1
         elif edit == "role":  # rename it, or delete it
@@ -176,10 +180,12 @@ class Project:
         tasks, role = [task for task in self.tasks if task.playbook == playbook], f"role{self.role_renamings}"
         at = {place: [each for task in tasks if task.place == place for each in task.written()] for place in PLACES}
         kill = [{"command": {"argv": [sys.executable, "-c", _KILL], "chdir": str(root)}}] * (accident == "kill")
+        fail = [{"command": "test {{ inventory_hostname }} != two", "changed_when": False}] * (accident == "fail")
         play = {
             "name": f"Play {self.play_renamings}",
             "hosts": "web",
             "gather_facts": False,
+            "serial": self.serials[0],
             "vars": {f"on_{task.key}": task.is_on for task in tasks}
             | {"root": f"{root}/hosts/{{{{ inventory_hostname }}}}"},
             "vars_files": [f"items/{task.key}.yml" for task in tasks if task.kind == "from_vars_file"],
@@ -189,8 +195,9 @@ class Project:
                 for task in tasks
                 if task.is_checked
             ],
-            "tasks": [*at["play"], *kill, *[{"include_tasks": "included.yml"}] * bool(at["include"])],
+            "tasks": [*at["play"], *kill, *fail, *[{"include_tasks": "included.yml"}] * bool(at["include"])],
         }
+        second = play | {"name": "Second", "serial": self.serials[1], "roles": [], "tasks": at["second play"]}
         items = {task.key: {f"items_{task.key}": sorted(task.items)} for task in tasks}
         variables = {
             name: value for task in tasks if task.kind == "from_inventory" for name, value in items[task.key].items()
@@ -198,7 +205,7 @@ class Project:
         groups = {"web": {"hosts": sorted(self.members), "vars": variables}, "_meta": {"hostvars": {}}}
         dead = f"ansible_connection=ssh ansible_host=127.0.0.1 ansible_port={closed_port}" * (accident == "dead")
         files = {
-            playbook: json.dumps([play]),
+            playbook: json.dumps([play, second] if at["second play"] else [play]),
             "groups.sh": "#!/bin/sh\n" + ("exit 1" if accident == "source" else f"echo '{json.dumps(groups)}'"),
             "hosts.ini": f"two {dead}\nthree\n[web]\none\n[all:vars]\nansible_connection=local\n"
             f"ansible_python_interpreter='{sys.executable}'\n",
