@@ -2,6 +2,7 @@
 
 import json
 import platform
+import socket
 import sqlite3
 import sys
 from contextlib import closing
@@ -430,3 +431,78 @@ def test_an_undo_names_the_unfinished_run_before_its_own(site):
     site.run(*APPLY, "-e", "version=2")
     site.run(*DRAINING, "--check")
     assert "The previous run did not finish, and its changes remain." in site.out
+
+
+def test_a_host_that_fails_in_one_play_is_omitted_from_the_others(site):
+    def play(name):
+        configure = CONFIGURE | {"loop": [name], "notify": name}
+        return rolling(name=name, hosts="a,b", serial=2, tasks=[configure], handlers=[event(name) | {"name": name}])
+
+    site.start(play("main"), play("extra"))
+    site.run(*APPLY, "-e", "version=2")
+    site.fail("extra", "a")
+    events = site.run(*DRAINING, code=2).split(", ")
+    assert [each for each in events if each.endswith(" a")] == ["out a"]
+    assert (events.count("in b"), site.contents()) == (2, "21-")
+    assert "Omitted from later batches after a failure: a." in site.out
+    site.repair()
+    assert site.run(*DRAINING) == "out a, extra a, in a, out a, main a, in a"
+
+
+def test_the_handler_of_another_play_runs_while_its_host_is_drained(site):
+    common = {"name": "Common", "hosts": "all", "gather_facts": False, "vars": {"version": 1, "word": "common"}}
+    common |= {"tasks": [CONFIGURE | {"loop": ["common"], "notify": "Load"}]}
+    common |= {"handlers": [event("{{ word }}") | {"name": "Load"}]}
+    site.start(common, rolling())
+    site.run(*APPLY, "-e", "version=2", "--limit", "a,b")
+    assert site.run(*DRAINING) == "out a, common a, restart a 121, in a, out b, common b, restart b 111, in b"
+
+
+def test_the_status_is_clean_after_a_killed_undo_is_repeated(site):
+    kill = "import json, os, sqlite3\nfor (body,) in sqlite3.connect('.pyplay/ledger.db').execute("
+    kill += "'SELECT body FROM pyplay_holders').fetchall(): os.kill(json.loads(body)['pid'], 9)"
+    crash = {"command": {"argv": [sys.executable, "-c", kill]}, "when": "crash | default('') == inventory_hostname"}
+    site.start(rolling(pre_tasks=[event("out"), crash]))
+    site.run(*APPLY, "-e", "version=2")
+    assert site.pyplay(*DRAINING, "-e", "crash=b").code
+    assert site.run(*DRAINING).startswith("out b")
+    rows = json.loads(site.pyplay("status", "--json").out)["rows"]
+    assert [row["states"] for row in rows] == [["reverted"]] * 3
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("command", [UNDO, DRAINING, ("destroy", "site.yml", "--auto-approve")], ids=" ".join)
+def test_a_host_that_is_unreachable_at_the_preview_blocks_no_other(site, command):
+    link = f"ansible_ssh_executable={site.root}/ssh ansible_python_interpreter={sys.executable}"
+    others = "b ansible_connection=local\nc ansible_connection=local\n"
+    site.pyplay.write({"ssh": dedent(SCRIPTS["ssh"]), "state/.keep": ""})
+    site.pyplay.write({"hosts": f"a ansible_connection=openssh {link}\n{others}"})
+    site.start(rolling())
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        dead = f"a ansible_connection=ssh ansible_host=127.0.0.1 ansible_port={closed.getsockname()[1]}"
+        site.pyplay.write({"hosts": f"{dead}\n{others}", "ssh": "#!/bin/sh\nexit 255\n"})
+        site.run(*command, code=2)
+    assert site.contents() == "1--"
+    assert "2 batches: b; c." in site.out
+    assert "Skipped because they are unreachable: a." in site.out
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("later", [[], [LATER]], ids=["in the batch", "in the next apply"])
+def test_a_handler_that_needs_a_pruned_file_does_not_stop_the_rollout(site, later):
+    handlers = [{"name": "Compile", "listen": "Restart", "command": "cat {{ playbook_dir }}/" + ME + ".extra"}]
+    handlers.append(event("restart"))
+    site.start(rolling(handlers=handlers), *later)
+    site.write(without_extra(handlers=handlers), *later)
+    if later:
+        site.run(*APPLY, "--prune")
+    assert site.run(*APPLY, "--prune") == ", ".join(f"out {host}, restart {host}, in {host}" for host in HOSTS)
+    assert "will not be retried" in site.out
+    assert site.contents("extra") == "---"
+
+
+def test_an_undo_starts_its_workers_once_for_all_batches(site):
+    site.start(rolling(pre_tasks=[{"shell": "echo {{ lookup('pipe', 'ps -o ppid= -p $PPID') }} >>events"}]))
+    site.run(*APPLY, "-e", "version=2")
+    assert len({each for each in site.run(*DRAINING).split(", ") if each.isdigit()}) == 1

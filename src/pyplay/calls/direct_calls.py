@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
+    from pyplay.tasks.contract.messages import HeldRound, TaskResult
 
 _GROUP = "visited_by_pyplay"
 _ZONE = "pyplay_zone"
@@ -113,46 +113,68 @@ def _call_locked_out(
     return answers
 
 
-def call_in_play(
-    run: LastingRun,
-    play: Play,
-    hosts: Mapping[str, str],
-    direct_calls: Mapping[str, DirectCall],
-    *,
-    on_answer: Callable[[str, Any], None],
-    throttle: int = 0,
-) -> None:
-    """Like `call_hosts`, but in the middle of `play`, over the connections that `run` has open.
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OpenPlay:
+    """A `play` that `run` is in the middle of. Between its tasks, direct calls can use its workers.
 
-    `hosts` has, for each machine, the host whose worker makes the call. No task of the play may be running.
+    Attributes:
+        hosts: For each machine that the workers can reach, the host whose worker makes its call.
+        throttle: How many hosts may make their calls at a time, or 0.
+        keeps_logins: Whether the Runners that tasks have left open stay in use, even if a new login would differ.
     """
-    by_host: dict[str, dict[str, tuple[str, DirectCall]]] = {}
-    for machine, call in direct_calls.items():
-        by_host.setdefault(hosts[machine], {})[machine] = machine, call
-    modes = {host: DirectMode({host: partial(on_open_machines, calls)}) for host, calls in by_host.items()}
-    rounds = [run.round_for(host, play, mode) for host, mode in modes.items()]
-    size = throttle or len(rounds)
-    for start in range(0, len(rounds), size):
-        for host, result in run.answers(rounds[start : start + size]):
-            failure = DirectCallFailure(str(result.get("msg")).removeprefix("Task failed: "))
+
+    run: LastingRun
+    play: Play
+    hosts: Mapping[str, str]
+    throttle: int = 0
+    keeps_logins: bool = False
+
+    def call(self, direct_calls: Mapping[str, DirectCall], on_answer: Callable[[str, Any], None]) -> None:
+        """Like `call_hosts`, for machines among `hosts`."""
+        by_host: dict[str, dict[str, tuple[str, DirectCall]]] = {}
+        for machine, call in direct_calls.items():
+            by_host.setdefault(self.hosts[machine], {})[machine] = machine, call
+        rounds: list[HeldRound] = []
+        for host, calls in by_host.items():
+            mode = DirectMode({host: partial(on_open_machines, calls, keeps_login=self.keeps_logins)})
+            rounds.append(self.run.round_for(host, self.play, mode))
+        for host, result in self.run.answers(rounds, self.throttle):
+            reason = str(result.get("msg")).removeprefix("Task failed: ")
+            failure = DirectCallFailure(reason, bool(result.get("unreachable")))
             for machine, answer in (result.get(ANSWER) or dict.fromkeys(by_host[host], failure)).items():
                 on_answer(machine, answer)
 
 
-def follow_recorded_way(
-    project: Project, ledger: Ledger, machines: Collection[str], copy_of: Project | None = None
-) -> None:
+def on_recorded_way(project: Project, ledger: Ledger, machines: Collection[str]) -> tuple[Project, dict[str, str]]:
+    """Return a copy of `project` that follows the recorded way to `machines`, and shares its plays and variables.
+
+    Also return the inventory's name for each machine that the workers of this copy can reach. They cannot reach one
+    that is not in the inventory, or that was last reached through another executor.
+    """
+    _ = project.loader, project.store  # they must exist before the copy is made
+    follower, records = copy.copy(project), with_documents(ledger, MACHINE, machines)
+    follow_recorded_way(follower, records, machines, copy_of=project)
+    reached = (name for name in machines if _executor_for(project, records, name) == follower.settings.executor)
+    return follower, {name: host.name for name in reached if (host := project.inventory.get_host(name))}
+
+
+def base_directory(project: Project) -> str:
+    """Return the directory whose `group_vars` and `host_vars` direct calls see."""
+    return project.directories[0] if project.request.playbooks and project.directories else project.directory
+
+
+def follow_recorded_way(project: Project, ledger: Ledger, machines: Collection[str], copy_of: Project) -> None:
     """Have `project` reach `machines` through the cluster and zones of their last run.
 
     Behind a zone's NAT, a host's address may be that of another machine here. A zone in the inventory comes first.
-    If `project` is a `copy_of` another, the original warns, so that several copies give only one warning.
+    `project` is a `copy_of` another. The original warns, so that several copies give only one warning.
     """
     clusters = sorted({_executor_for(project, ledger, name) for name in machines} - {"local"})
     if not clusters:
         return
     if project.settings.executor == "local":
         message = f"using the cluster of the last run, {shown_address(clusters[0])}; use --executor to override"
-        (copy_of or project).warn(Diagnostic("recorded-executor", message, severity=Severity.WARNING))
+        copy_of.warn(Diagnostic("recorded-executor", message, severity=Severity.WARNING))
     project.settings = project.settings.changed(executor=clusters[0])
     variables = project.new_variables([])
     basedir = project.directories[0] if project.directories else project.directory
@@ -186,8 +208,7 @@ def _call_on_one_executor(
     direct_project, console = _quiet_project(project)
     names = {_add_host(direct_project, ledger, name): name for name in direct_calls}  # by name in the inventory
     follow_recorded_way(direct_project, ledger, direct_calls, copy_of=project)
-    basedir = project.directories[0] if project.request.playbooks and project.directories else project.directory
-    plays = direct_project.loader.load_text(_dummy_playbook(names, throttle), AD_HOC, basedir=basedir)
+    plays = direct_project.loader.load_text(_dummy_playbook(names, throttle), AD_HOC, basedir=base_directory(project))
     collector = _AnswerCollector(names, on_answer)
     mode = DirectMode({host: direct_calls[name] for host, name in names.items()})
     if run(direct_project, console, [("", plays)], mode=mode, observer=collector) == INTERRUPTED:

@@ -88,9 +88,14 @@ async def on_locked_out_machines(calls: Mapping[str, DirectCall], connect: Direc
     return {machine: await call(connect.locked_out(machine)) for machine, call in calls.items()}
 
 
-async def on_open_machines(calls: Mapping[str, tuple[str, DirectCall]], connect: DirectAccess) -> dict[str, Any]:
+async def on_open_machines(
+    calls: Mapping[str, tuple[str, DirectCall]], connect: DirectAccess, *, keeps_login: bool = True
+) -> dict[str, Any]:
     """The same for machines that a run has just worked on. Each call comes with the host name that leads there."""
-    return {machine: await call(connect.still_open(target)) for machine, (target, call) in calls.items()}
+    return {
+        machine: await call(connect.through_worker(target, keeps_login=keeps_login))
+        for machine, (target, call) in calls.items()
+    }
 
 
 class _DirectTask(TaskHooks):
@@ -204,10 +209,10 @@ class DirectAccess:
             access._login["ansible_user"] = first.user
         return access
 
-    def still_open(self, target: str) -> DirectAccess:
-        """Return the access to the host `target`, through the Runners that the tasks have left open."""
+    def through_worker(self, target: str, *, keeps_login: bool) -> DirectAccess:
+        """Return the access to the host `target`. With `keeps_login`, the Runners that tasks left open stay in use."""
         access = DirectAccess(self._context, self._task, self._host, target)
-        access.keeps_login = True
+        access.keeps_login = keeps_login
         return access
 
     async def identify(self, route: JsonObject) -> Mapping[str, Any]:

@@ -29,7 +29,6 @@ from pyplay.report.shown import join_names, one_line
 from pyplay.run.history.findings import LOGIN, Finding
 from pyplay.run.runs import run_playbooks, start_workers
 from pyplay.scheduler.forwarding import ForwardingObserver
-from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
@@ -104,7 +103,6 @@ class LoginGuard(ExitStack):
 
         # The runs whose workers are still there.
         self._runs: list[LastingRun] = []
-        self._ahead: list[LastingRun] = []  # started, but still without plays
 
         # Filled while tasks and removals change the machines.
         self._unchecked: dict[str, _Change] = {}  # the changed machines whose login has yet to be tried
@@ -138,24 +136,16 @@ class LoginGuard(ExitStack):
         """
         if self.choice == IGNORE and not keeps_workers:
             return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
-        started = self._runs if self.undoing else self._ahead
-        run = next((run for run in started if run.project.loader is project.loader), None)
-        if run is None:
-            run = self._start(project, console, playbooks, zygote, mode)
-        if run not in self._runs:
-            self._runs.append(run)
+        run = self.workers_for(project, console, playbooks, zygote, mode)
 
         @contextmanager
         def guarding(context: RunContext) -> Generator[RunContext]:
             with tracking(context) as tracked:
-                observer = _ChangeObserver(
-                    tracked.observer, self, project.loader.plays, reports_batches=has_own_batches
-                )
-                yield tracked if self.undoing else replace(tracked, observer=observer, may_leave=self._may_leave)
+                yield self.watching(tracked, run, has_own_batches=has_own_batches)
 
         return run.run(project, console, playbooks, guarding, **options)
 
-    def _start(
+    def workers_for(
         self,
         project: Project,
         console: Console,
@@ -163,10 +153,21 @@ class LoginGuard(ExitStack):
         zygote: Zygote | None,
         mode: RunMode | Callable[[], RunMode],
     ) -> LastingRun:
+        """Start workers that stay until the next `check`. The undo of a lockout gets those that are still connected."""
         from pyplay.calls.worker_session import LastingRun  # noqa: PLC0415  # after the zygote has been forked
 
-        workers = self.enter_context(closing(start_workers(project, console, playbooks, zygote, mode=mode)))
-        return LastingRun(project, workers)
+        run = next((run for run in self._runs if self.undoing and run.project.loader is project.loader), None)
+        if run is None:
+            run = LastingRun(project, start_workers(project, console, playbooks, zygote, mode=mode))
+            self._runs.append(self.enter_context(closing(run)))
+        return run
+
+    def watching(self, context: RunContext, run: LastingRun, *, has_own_batches: bool = False) -> RunContext:
+        """Return `context` of `run`, changed so that the guard learns of changes, and checks the hosts that leave."""
+        if self.undoing:
+            return context
+        observer = _ChangeObserver(context.observer, self, run, reports_batches=has_own_batches)
+        return replace(context, observer=observer, may_leave=self._may_leave)
 
     @property
     def latest_run(self) -> LastingRun:
@@ -182,16 +183,6 @@ class LoginGuard(ExitStack):
         """Whether `machine` can be expected to answer further calls."""
         has_trouble = self.has_stopped or machine in self.lost or machine in self._refusing
         return not (self.undoing or has_trouble)
-
-    def start_ahead(
-        self, project: Project, console: Console, mode: Callable[[], RunMode], tracking: Tracking
-    ) -> LastingRun:
-        """Start the workers that will run the plays of `project` until the next `check`. Raises AuthorError."""
-        run = self._start(project, console, [("", list(project.loader.plays.values()))], None, mode)
-        if run.run(project, console, (), tracking) == INTERRUPTED:
-            raise KeyboardInterrupt
-        self._ahead.append(run)
-        return run
 
     def refusing(self, machines: Collection[str]) -> Collection[str]:
         """Check those of `machines` that have changed, and return those that refuse. Only `check` reports them."""
@@ -215,18 +206,27 @@ class LoginGuard(ExitStack):
                 self._is_due_to_rollout.setdefault(machine, self._is_rolling)
         self._is_rolling = is_rolling
 
-    def changed(self, machine: str, host: str, name: str, play: Play | None = None, *, is_sure: bool = True) -> None:
-        """Note that the latest run has made the change `name` on `machine` for a task of `host`, or may have."""
+    def changed(
+        self,
+        machine: str,
+        host: str,
+        name: str,
+        play: Play | None = None,
+        run: LastingRun | None = None,
+        *,
+        is_sure: bool = True,
+    ) -> None:
+        """Note that `run`, by default the latest, has made the change `name` on `machine` for `host`, or may have."""
         if not self._runs or self.undoing or self.choice == IGNORE:
             return
-        earlier = self._unchecked.get(machine)
+        run, earlier = run or self.latest_run, self._unchecked.get(machine)
         if earlier is not None and not is_sure:  # the last change that is certain keeps the blame
             name = earlier.last
-        if earlier is not None and earlier.run is not self._runs[-1]:
+        if earlier is not None and earlier.run is not run:
             # The earlier run stays in use: removals have opened more Runners than the handlers after them.
             self._unchecked[machine] = earlier._replace(last=name)
         else:
-            self._unchecked[machine] = _Change(self._runs[-1], host, name, play)
+            self._unchecked[machine] = _Change(run, host, name, play)
 
     def note_undo(self, machine: str, name: str, *, is_known: bool) -> None:
         """Note whether an undo is known for the change `name` on `machine`."""
@@ -251,6 +251,20 @@ class LoginGuard(ExitStack):
         self._check([machine for machine, change in self._unchecked.items() if change.host in leaving])
         return not self.has_stopped
 
+    def end_batch(self, staying: LastingRun) -> bool:
+        """Check all machines that a batch of removals has changed, and return whether the next batch may begin.
+
+        Other workers than the `staying` ones were started for that batch only.
+        """
+        if not self.undoing:  # that undo has one batch
+            self._check(list(self._unchecked))
+        if not (self.undoing or self.locked_out):
+            for run in self._runs:
+                if run is not staying:
+                    run.close()
+            self._runs = [staying]
+        return not self.has_stopped
+
     def check(self, last_use: Callable[[LastingRun], None] | None = None) -> bool:
         """Check all changed machines, and close the workers unless one is `locked_out`. Return whether to go on.
 
@@ -261,7 +275,6 @@ class LoginGuard(ExitStack):
         self._name_untested()
         if last_use is not None and self._runs and self._runs[-1].is_usable:
             last_use(self._runs[-1])
-        self._ahead.clear()
         if not self.locked_out:
             self._runs.clear()
             self.close()
@@ -456,12 +469,10 @@ class LoginGuard(ExitStack):
 class _ChangeObserver(ForwardingObserver):
     """Tells `guard` of each task that has changed a machine, or may have."""
 
-    def __init__(
-        self, observer: Observer, guard: LoginGuard, plays: Mapping[int, Play], *, reports_batches: bool
-    ) -> None:
+    def __init__(self, observer: Observer, guard: LoginGuard, run: LastingRun, *, reports_batches: bool) -> None:
         super().__init__(observer)
         self._guard = guard
-        self._plays = plays
+        self._run = run
         self._reports_batches = reports_batches
 
     def batch_made(self, batch: object) -> None:
@@ -479,10 +490,9 @@ class _ChangeObserver(ForwardingObserver):
         if has_changed or has_failed or result.in_doubt:
             name = f"'{task.titled(result.name or task.action)}'"
             touched = {touched_machine for touched_machine, _, _ in result.touched}
+            play = self._run.project.loader.plays[task.play_id]
             for changed in touched or [machine]:
-                self._guard.changed(
-                    changed, result.host, name, self._plays[task.play_id], is_sure=has_changed or result.in_doubt
-                )
+                self._guard.changed(changed, result.host, name, play, self._run, is_sure=has_changed or result.in_doubt)
                 if task.kind is not TaskKind.HANDLER:  # an undo runs a handler again
                     is_known = (result.host, task.address) in self._guard.planned_undos
                     self._guard.note_undo(changed, name, is_known=is_known)

@@ -74,11 +74,12 @@ class _LastingPool:
 
 
 class LastingRun:
-    """A run whose `workers` stay after its plays, and can take further rounds. The caller closes them."""
+    """A run whose `workers` stay after its plays, and can take further rounds. The caller calls `close`."""
 
     def __init__(self, project: Project, workers: Workers) -> None:
         self.project = project
         self.workers = workers
+        self._is_closed = False
         self._pool: Any = _LastingPool(workers.pool)
         self._context: RunContext  # set by `run`
         self._placeholders: dict[int, Task] = {}  # by play
@@ -87,6 +88,12 @@ class LastingRun:
     def is_usable(self) -> bool:
         """Whether the workers still take tasks."""
         return not self._pool.is_cancelled
+
+    def close(self) -> None:
+        """End the workers, unless that has been done."""
+        if not self._is_closed:
+            self._is_closed = True
+            self.workers.close()
 
     def keep_open(self, machines: Collection[str], mode: RunMode) -> None:
         """From now on, reach `machines` through the Runners that are open, and run tasks in `mode`."""
@@ -122,9 +129,9 @@ class LastingRun:
         task = self._placeholder(play or next(iter(self._context.loader.plays.values())))
         return HeldRound(task.id, (host,), self._context.recorder.position, mode, self._pool.kept_open)
 
-    def answers(self, rounds: Iterable[HeldRound]) -> Iterator[tuple[str, ResultView]]:
+    def answers(self, rounds: Iterable[HeldRound], throttle: int = 0) -> Iterator[tuple[str, ResultView]]:
         """Run `rounds`, of which each host has one at most, and yield their hosts and results."""
-        return run_quietly(self._context, rounds)
+        return run_quietly(self._context, rounds, throttle)
 
     def later_task(self, host: str, play: Play | None) -> Task | None:
         """Return a task of the last play of `host`, if that comes after `play`."""

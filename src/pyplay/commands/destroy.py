@@ -51,8 +51,7 @@ from pyplay.removal.common.retention import PlannedResources, decide
 from pyplay.removal.common.selection import Selection, count_left, left_note, reopened, with_commands
 from pyplay.removal.common.stack_notes import stack_notes
 from pyplay.removal.execute.actions import with_actions
-from pyplay.removal.execute.in_batches import in_batches
-from pyplay.removal.execute.notifying import RemovalHandlers, naming_handlers, with_all_handlers
+from pyplay.removal.execute.notifying import RemovalHandlers, naming_handlers, unless_warned, with_all_handlers
 from pyplay.removal.execute.probing import probe
 from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.report.shown import join_names, printable
@@ -85,7 +84,7 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
             probed = with_actions(with_all_handlers(probed) if request.only else naming_handlers(probed))
             selection = Selection(ledger, stack, request.only)
             probed = selection.without_new_claims(probed)
-            notes += batch_notes(schedule.batches(probed), "destroy")
+            notes += batch_notes(schedule.batches(probed, unreachable=remover.unreachable), "destroy")
             code = confirm(remover, _orphans(remover, stack, probed, notes), "destroy", ask=not auto_approve)
             if code is None:
                 code = _carry_out_destroy(remover, probed, stack, schedule, auto_approve=auto_approve)
@@ -196,14 +195,15 @@ def _carry_out_destroy(
     handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
     request = remover.project.request
     with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as remover.guard:
-        if remover.guard.choice != WARN:  # a lockout can be rolled back, but the work of handlers cannot
-            around = handlers.around
-        elif request.only:
-            around = partial(handlers.around, find_playbooks=lambda: request.playbooks)
-        else:
-            around = handlers.around_destroy
+        batches = schedule.batches(removals, unreachable=remover.unreachable)
         with remover.as_run(stack, "destroy", removals):
-            in_batches(remover, schedule.batches(removals), around)
+            remover.omit_unreachable(removals)
+            if remover.guard.choice != WARN:  # a lockout can be rolled back, but the work of handlers cannot
+                handlers.carry_out(batches, handlers.around)
+            elif request.only:
+                handlers.carry_out(batches, handlers.around, lambda: request.playbooks, removals)
+            else:
+                handlers.carry_out(batches, handlers.around_destroy, lambda: request.playbooks, unless_warned(removals))
             handlers.report_pending()
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")
@@ -252,7 +252,7 @@ def plan_destroy(project: Project, console: Console) -> Plan:
             removals = probe(remover, _spared(remover, decided, schedule), diff=True)
         notes = [] if ledger.scopes(stack) else [_nothing_to_destroy(stack)]
         notes += stack_notes(project, ledger, stack, decided)
-        notes += batch_notes(schedule.batches(removals), "destroy")
+        notes += batch_notes(schedule.batches(removals, unreachable=remover.unreachable), "destroy")
         orphans = _orphans(remover, stack, with_actions(naming_handlers(removals)), notes)
         basis = Basis(
             lineage=ledger.lineage(),

@@ -2,39 +2,34 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
-from pyplay.lifecycle.modes import plain_mode
-from pyplay.removal.execute.partial_runs import quiet_console
 from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
-    from contextlib import AbstractContextManager
 
     from pyplay.language.playbook.model import Task
     from pyplay.plan.model.removals import Removal
+    from pyplay.removal.execute.partial_runs import PartialRuns
     from pyplay.removal.execute.remover import Remover
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.contract.messages import TaskResult
 
 
-def repeat_restarts(remover: Remover, playbooks: Sequence[LoadedPlaybook], shown: Sequence[Removal]) -> list[Removal]:
+def repeat_restarts(remover: Remover, runs: PartialRuns, shown: Sequence[Removal]) -> list[Removal]:
     """Repeat the restarts on the held machines that still refuse the login. Return `shown` without those tasks."""
-    guard, project = remover.guard, remover.project
+    guard = remover.guard
     if not (guard and guard.undoing and guard.restarts):
         return list(shown)
     refusing = guard.refusing(set(guard.restarts.values()))
     repetition = _Repetition(remover, {task for task, machine in guard.restarts.items() if machine in refusing})
     if refusing:
-        unnamed, console = [("", plays) for _, plays in playbooks], quiet_console(project)  # so without retry files
-        guard.run_playbooks(project, console, unnamed, mode=plain_mode, observer=repetition, tracking=repetition.only)
+        runs.workers().run(runs.plays, repetition.only)
     return [each for each in shown if not (each.is_action and _task_of(each) in repetition.done)]
 
 
@@ -49,9 +44,9 @@ class _Repetition(Observer):
         self._remover, self._due = remover, due
         self.done: set[tuple[str, str]] = set()
 
-    def only(self, context: RunContext) -> AbstractContextManager[RunContext]:
+    def only(self, context: RunContext) -> RunContext:
         options = replace(context.options, limit=HostNames(",".join(sorted({host for host, _ in self._due}))))
-        return nullcontext(replace(context, options=options, targeted=self._leads_to_restart))
+        return replace(context, options=options, observer=self, targeted=self._leads_to_restart)
 
     def _leads_to_restart(self, task: Task) -> bool:
         own = stable_address(task.address)

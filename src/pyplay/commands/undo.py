@@ -55,7 +55,6 @@ from pyplay.removal.common.batches import combined, playbook_rollouts
 from pyplay.removal.common.dispositions import keep_needed
 from pyplay.removal.common.selection import PRE_POST_OPTION
 from pyplay.removal.execute.actions import with_actions
-from pyplay.removal.execute.dry_run import Rehearsal
 from pyplay.removal.execute.notifying import RemovalHandlers, with_all_handlers
 from pyplay.removal.execute.probing import probe
 from pyplay.removal.execute.remover import FAILED, Remover
@@ -264,8 +263,7 @@ class Undoing:
             return confirm(self._remover, Orphans(removals=blocking, prunes=True), "undo", ask=ask, refusal=BLOCKED)
         problems, refusal = list[str](), ""
         if self._playbooks:
-            rehearsal = Rehearsal(self._handlers.runs, self._rollback.due_handlers, self._rollback.drained)
-            rehearsal.run()
+            rehearsal = self._rollback.rehearse()
             problems += rehearsal.lines()
             if rehearsal.errors:
                 option = PRE_POST_OPTION if self._rollback.drained else "--run-handlers"
@@ -313,7 +311,7 @@ class Undoing:
                 self._rollback.carry_out(self._find_playbooks)
             finally:
                 self._record_completed()
-            shown = repeat_restarts(remover, self._playbooks, self._shown)
+            shown = repeat_restarts(remover, self._handlers.runs, self._shown)
             remover.report_left(not_undone(shown))
             if self._run.loaded is not None:
                 self._handlers.debts.end_unloaded((*remover.done, *self._handlers.put_back))

@@ -21,7 +21,6 @@ from pyplay.removal.common.batches import RemovalBatch, Schedule
 from pyplay.removal.common.dispositions import describe
 from pyplay.removal.common.needs import needs_of
 from pyplay.removal.common.selection import suspects_note, undo_command
-from pyplay.removal.execute.in_batches import in_batches
 from pyplay.removal.execute.notifying import RemovalHandlers
 from pyplay.removal.orphans.memberships import is_still_revoked
 from pyplay.removal.rolling_prune import reversible, with_pending
@@ -112,10 +111,12 @@ def _prune_after_plays(
     removals = [with_pending(removal, rolling_plays) for removal in recheck_orphans(remover, due, recording.run)]
     with remover.as_run(recording.stack, "prune", removals):
         handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, tasks.answers)
+        handlers.runs.workers([RemovalBatch(hosts=[each.claim.host for each in removals], removals=removals)])
 
         def carry_out(removals: Sequence[Removal], earlier: ByHost) -> int:
-            batches = [RemovalBatch(removals=list(removals))] if earlier else Schedule(rollouts).batches(removals)
-            in_batches(remover, batches, lambda batch: handlers.around(batch, earlier))
+            retry = RemovalBatch(hosts=sorted(earlier), removals=list(removals))
+            batches = [retry] if earlier else Schedule(rollouts).batches(removals)
+            handlers.carry_out(batches, lambda batch: handlers.around(batch, earlier))
             return handlers.code
 
         if tasks.failed_handlers:

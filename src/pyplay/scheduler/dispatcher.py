@@ -141,11 +141,12 @@ class Dispatcher:
                 self._on_lost(task, lost, host)
 
 
-def run_quietly(context: RunContext, rounds: Iterable[Round]) -> Iterator[tuple[str, ResultView]]:
+def run_quietly(context: RunContext, rounds: Iterable[Round], throttle: int = 0) -> Iterator[tuple[str, ResultView]]:
     """Run `rounds`, each for one host, and yield their hosts and results. Reporters see only warnings."""
+    forks = max(1, context.options.forks)
     waiting, running = deque(rounds), set[tuple[str, int]]()
     while waiting or running:
-        while waiting and len(running) < max(1, context.options.forks):
+        while waiting and len(running) < min(forks, throttle or forks):
             work = waiting.popleft()
             running.add((work.hosts[0], work.task_id))
             context.pool.dispatch(work)

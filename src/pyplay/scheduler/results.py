@@ -70,6 +70,8 @@ class Results:
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
         is_failure = result.failed and not (result.ignored or result.halts or result.unreachable)
+        if is_failure and self._context.observer.ignores_failure(self._batch.iterator, task, result):
+            result, is_failure = replace(result, ignored=True), False
         if is_failure and task.repeat is Repeat.UNTIL and "evaluated_to" not in result.result:
             self._batch.iterator.give_up((result.host,))  # as on a task, an error in `until` is final
         if is_failure and self.is_retried(task, result.host) != result.retried:  # a resumed run replays the flag

@@ -60,13 +60,6 @@ class Rollout:
             yield list(self.hosts[start:end])
             start, number = end, number + 1
 
-    def is_stopped_by(self, failed: int, total: int) -> bool:
-        """Whether no further batch begins after `failed` of a batch's `total` hosts have failed."""
-        if not failed:
-            return False
-        is_above_limit = self.max_fail_percentage is not None and 100 * failed > self.max_fail_percentage * total
-        return failed >= total or self.any_errors_fatal or is_above_limit
-
 
 def rollout_of(play: Play, hosts: Sequence[str], renderer: Renderer, settings: Settings) -> Rollout:
     """Return the rollout of `play` over `hosts`, which are in order. Raises AuthorError for an invalid keyword."""

@@ -57,6 +57,21 @@ class RemovalBatch:
     tasks: set[HostTask] = field(default_factory=set[HostTask])
     throttle: int = 0
 
+    @property
+    def names(self) -> set[str]:
+        """The hosts and machines that the batch may need to reach."""
+        notified = (host for removal in self.removals for host, _, _ in removal.handlers)
+        return {*self.hosts, *notified, *(removal.machine for removal in self.removals if removal.changes)}
+
+    def without(self, hosts: Collection[str]) -> RemovalBatch:
+        """Return this batch without the share of `hosts`."""
+        return replace(
+            self,
+            hosts=[host for host in self.hosts if host not in hosts],
+            removals=[removal for removal in self.removals if removal.claim.host not in hosts],
+            tasks={task for task in self.tasks if task.host not in hosts},
+        )
+
 
 class _Place(NamedTuple):
     """The position of a batch. Batches run in the order of these values."""
@@ -87,8 +102,16 @@ class Schedule:
         known = (address for address in addresses if self.rollout_at(address).play)
         return HostTask(removal.claim.host, next(known, removal.claim.address))
 
-    def batches(self, removals: Sequence[Removal], tasks: Collection[HostTask] = ()) -> list[RemovalBatch]:
-        """Return the batches of `removals` and `tasks`, in order. There is always at least one."""
+    def batches(
+        self, removals: Sequence[Removal], tasks: Collection[HostTask] = (), unreachable: Collection[str] = ()
+    ) -> list[RemovalBatch]:
+        """Return the batches of `removals` and `tasks`, in order. There is always at least one.
+
+        An `unreachable` host would fail its batch, and so block the others. It keeps only its removals on other
+        machines.
+        """
+        removals = [each for each in removals if each.claim.host not in unreachable or each.machine not in unreachable]
+        tasks = [task for task in tasks if task.host not in unreachable]
         active = {each.key: self._task_of(each) for each in removals if _affects_host(each)}
         places = self._places({*active.values(), *tasks})
         batches: defaultdict[_Place, RemovalBatch] = defaultdict(RemovalBatch)

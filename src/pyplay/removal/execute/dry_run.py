@@ -7,12 +7,12 @@ error. A task that fails is only a warning: it may fail because of the very chan
 from __future__ import annotations
 
 from collections import defaultdict
-from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.scope import MISSING
+from pyplay.removal.execute.partial_runs import OnHosts
 from pyplay.report.shown import join_names
 from pyplay.run.dependencies import analyses_of
 from pyplay.run.resume.pending_handlers import handler_key
@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play, Task
     from pyplay.removal.execute.partial_runs import PartialRuns
     from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.graph.profiles import Profiles
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import TaskResult
@@ -38,6 +39,7 @@ class Rehearsal(Observer):
     Attributes:
         errors: What is certain to fail, each with its hosts.
         warnings: What may fail, each with its hosts.
+        unreachable: The hosts that did not answer.
     """
 
     _batch: Batch
@@ -53,6 +55,7 @@ class Rehearsal(Observer):
         self._analyses = analyses_of(runs.project, self._plays)
         self.errors: defaultdict[str, list[str]] = defaultdict(list)
         self.warnings: defaultdict[str, list[str]] = defaultdict(list)
+        self.unreachable: set[str] = set()
 
     def run(self) -> None:
         """Set the variables, and fill `errors` and `warnings`. Raises AuthorError."""
@@ -62,8 +65,11 @@ class Rehearsal(Observer):
             return
 
         def set_variables(limit: Sequence[str], observer: Observer) -> int:
-            tracking = partial(runs.setting_variables, limit, is_first=True)
-            return runs.run(self._plays, hosts, observer, tracking, guarded=False)
+            def adapt(context: RunContext) -> RunContext:
+                selects = runs.setting_variables(limit, is_first=True)
+                return replace(context, observer=OnHosts(observer, limit) if limit else observer, targeted=selects)
+
+            return runs.workers().run(self._plays, adapt)
 
         # Failures in these first runs matter only if the last one lacks a variable.
         if runs.preparation.unexpanded:  # with the facts, an include such as `setup-{{ os }}.yml` can be read
@@ -72,6 +78,8 @@ class Rehearsal(Observer):
         if runs.preparation.reads_other_hosts:
             set_variables((), _Prompts(runs))
         code = set_variables(hosts, self)
+        context = runs.workers().context
+        context.pool.release({*context.inventory.hosts, *hosts})  # the approval may take long
         for play, missing in self._unvisited.items():
             # A failure may have ended the run before some plays.
             if missing and not (code and any(each.address == play for each in self._plays)):
@@ -100,6 +108,8 @@ class Rehearsal(Observer):
         host = result.host
         if result.ignored or not (result.failed or result.unreachable) or iterator.state(host).guarded:
             return
+        if result.unreachable and not result.delegate:
+            self.unreachable.add(host)
         subject = f"the task '{task.label}', which sets variables,"
         skipped = (name for name in self._profiles[task].reads if name in self._runs.preparation.skipped)
         if names := self._undefined(host, task, (*self._profiles[task].required, *skipped)):

@@ -31,6 +31,10 @@ class HistorySteps:
     def __init__(self, console: Console, machines: Collection[str]) -> None:
         self._console = console
         self._machines = machines
+        # Set by `reverting`.
+        self._playbooks: Sequence[str] = ()
+        self._due: dict[str, list[Key]] = {}  # the resources to revert, by host
+        self._completed: Collection[Key] = ()
 
     @contextmanager
     def reverting(
@@ -53,18 +57,29 @@ class HistorySteps:
         history = self._console.history()
         if undoes:
             history.journal.add("undoes", undoes)
-        due = [removal for removal in removals if removal.disposition is not Disposition.KEEP]
-        hosts = self._hosts_of(removals).union(more_hosts)
-        playbooks = history.reverting(playbooks_of_command(project, stack), hosts)
+        self._completed = completed
+        self._due = {host: [] for host in more_hosts}
+        for removal in removals:
+            for claim in (removal.claim, *removal.claims):
+                keys = self._due.setdefault(claim.host, [])
+                if removal.disposition is not Disposition.KEEP:
+                    keys.append(removal.key)
+        self._playbooks = history.reverting(playbooks_of_command(project, stack), self._due)
         try:
             yield
         finally:
-            unfinished = self._hosts_of(removal for removal in due if removal.key not in completed)
-            for playbook in playbooks:
-                history.attempts.move(playbook, hosts - unfinished, REVERTED)
+            self.finish(self._due)
 
-    def _hosts_of(self, removals: Iterable[Removal]) -> set[str]:
-        return {claim.host for removal in removals for claim in (removal.claim, *removal.claims)}
+    def finish(self, hosts: Iterable[str]) -> None:
+        """Count those of `hosts` as reverted whose removals are all completed, and write the history to the disk."""
+        if self._console.history is None:
+            return
+        history = self._console.history()
+        known = (host for host in hosts if host in self._due)
+        reverted = [host for host in known if all(key in self._completed for key in self._due[host])]
+        for playbook in self._playbooks:
+            history.attempts.move(playbook, reverted, REVERTED)
+        history.caught_up()
 
     def add_changes(self, removals: Iterable[Removal]) -> None:
         """Add `removals`, which have changed one machine. Those of the same host and task make one step."""

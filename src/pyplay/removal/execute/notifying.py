@@ -22,7 +22,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.calls.direct_calls import follow_recorded_way
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.lifecycle.modes import plain_mode
@@ -32,10 +31,19 @@ from pyplay.removal.common.batches import HostTask
 from pyplay.removal.common.needs import is_unit_file, new_service_state
 from pyplay.removal.common.order import Graph
 from pyplay.removal.execute.debts import RemovalDebts
-from pyplay.removal.execute.partial_runs import PartialRuns, quiet_console
+from pyplay.removal.execute.in_batches import in_batches
+from pyplay.removal.execute.partial_runs import PartialRuns
+from pyplay.removal.execute.remover import FAILED
 from pyplay.run.project import Project
-from pyplay.run.resume.pending_handlers import handler_key, in_play, task_key, with_removed
+from pyplay.run.resume.pending_handlers import (
+    _fails_at_removed,  # pyright: ignore[reportPrivateUsage]
+    handler_key,
+    in_play,
+    task_key,
+    with_removed,
+)
 from pyplay.run.resume.pending_store import NOTIFY
+from pyplay.scheduler.state import Phase
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -45,11 +53,14 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key
     from pyplay.recording.controller.recorded_runs import Recording
     from pyplay.removal.common.batches import RemovalBatch
+    from pyplay.removal.execute.in_batches import CarryOut
     from pyplay.removal.execute.remover import Remover
     from pyplay.run.resume.pending_handlers import ByHost
     from pyplay.scheduler.handlers import Handlers
+    from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.rollout import Rollout
     from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.tasks.contract.messages import TaskResult
 
     FindPlaybooks = Callable[[], Sequence[str]]
 
@@ -135,6 +146,26 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     return result
 
 
+def unless_warned(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the `removals` of a whole destroy with their handlers, but none of a machine with a lockout warning."""
+    warned_of = {removal.machine for removal in removals if removal.may_lock_out}
+    return with_all_handlers(removal for removal in removals if removal.machine not in warned_of)
+
+
+def needs_removed(pending: PendingNotifications, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+    """Whether `result` is that of a `pending` handler which has failed for lack of something that was removed.
+
+    Such a handler can never succeed, so its host continues.
+    """
+    is_handler = iterator.state(result.host).phase is Phase.HANDLERS
+    return is_handler and _fails_at_removed(pending.of(result.host).get(handler_key(task), ""), result)
+
+
+class _Notifications(PendingNotifications):
+    def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+        return needs_removed(self, iterator, task, result)
+
+
 class RemovalHandlers:
     """Carries out batches of removals together with their handlers, and records the `debts` that they leave.
 
@@ -175,21 +206,35 @@ class RemovalHandlers:
                     pending[task][handler] = notifier
         return dict(pending)
 
-    def around(
-        self, batch: RemovalBatch, earlier: ByHost | None = None, find_playbooks: FindPlaybooks | None = None
-    ) -> set[str]:
+    def carry_out(
+        self,
+        batches: Sequence[RemovalBatch],
+        around: CarryOut,
+        find_playbooks: FindPlaybooks | None = None,
+        notifying: Iterable[Removal] = (),
+    ) -> None:
+        """Have `around` carry out each of `batches`. Raises AuthorError.
+
+        Handlers that were to stay pending still run on a host that then refuses the login, since no later apply could
+        run them. `find_playbooks` returns the playbooks that have the handlers of the `notifying` removals.
+        """
+        runs = self.runs
+        if find_playbooks and not runs.playbooks and self._needing_login(notifying):
+            with suppress(AuthorError):  # the playbook may be gone
+                project = with_playbooks(self._remover.project, find_playbooks())
+                runs.playbooks, runs.project = project.load_plays(), project
+        in_batches(self._remover, batches, around, runs.workers(batches))
+
+    def around(self, batch: RemovalBatch, earlier: ByHost | None = None) -> set[str]:
         """Carry out the removals of `batch`, run their handlers, and return the hosts on which one of those fails.
 
-        The `earlier` handlers are already pending, and run too. Handlers that were to stay pending still run on a host
-        that then refuses the login, since no later apply could run them. `find_playbooks` returns the playbooks that
-        have them. Raises AuthorError.
+        The `earlier` handlers are already pending, and run too. Raises AuthorError.
         """
         remover, removals, earlier = self._remover, batch.removals, earlier or {}
         keys = {removal.key for removal in removals}
         put_back = [removal for removal in self.put_back if removal.key in keys]
         planned = pending_of(removals, batch.rollout, earlier)
-        with suppress(AuthorError):  # the handlers report that, if they are to run
-            self._log_in_ahead(removals, earlier, find_playbooks)
+        self._log_in_ahead(removals)
 
         # Record all debts and handlers before the removals, so that a crash cannot lose them.
         keep_debts_of = self.debts.owe([*removals, *put_back])
@@ -221,47 +266,34 @@ class RemovalHandlers:
         Handlers run only on the hosts that refuse a login afterwards, unless the user was warned of that lockout.
         """
         remover = self._remover
-        warned_of = {removal.machine for removal in batch.removals if removal.may_lock_out}
-
-        def notifying(removals: Iterable[Removal]) -> list[Removal]:
-            return with_all_handlers(removal for removal in removals if removal.machine not in warned_of)
-
-        with suppress(AuthorError):  # the playbook may be gone
-            self._log_in_ahead(notifying(batch.removals), {}, lambda: remover.project.request.playbooks)
+        self._log_in_ahead(unless_warned(batch.removals))
         done_before = len(remover.done)
         failed = self.around(batch)
-        done = notifying(remover.done[done_before:])
+        changed = {removal.key for removal in remover.done[done_before:]}
+        done = [removal for removal in unless_warned(batch.removals) if removal.key in changed]
         due = pending_of(done, batch.rollout, {})
         if not remover.guard or not self.runs.playbooks:
             return failed
         refusing = remover.guard.refusing(due)
         return self._run_handlers(done, {host: due[host] for host in refusing}, {}) if refusing else failed
 
-    def _log_in_ahead(self, removals: Sequence[Removal], earlier: ByHost, find_playbooks: FindPlaybooks | None) -> None:
-        """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
-        guard, runs = self._remover.guard, self.runs
-        known_hosts = runs.project.inventory.hosts
-        claims = [
-            removal.claim
-            for removal in removals
-            if removal.handlers and removal.machine == removal.claim.host and removal.claim.host in known_hosts
-        ]
+    def _needing_login(self, removals: Iterable[Removal]) -> list[Removal]:
+        """Return the `removals` that may end the login which their own handlers need."""
+        guard, known_hosts = self._remover.guard, self.runs.project.inventory.hosts
         # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
-        if not (claims and guard and guard.opens_connections):
-            return
-        if not runs.playbooks and find_playbooks:  # the handlers may have to run after all, so load their plays
-            runs.project = with_playbooks(self._remover.project, find_playbooks())
-            runs.playbooks = runs.project.load_plays()
-        if not (plays := runs.plays):
-            return
-        hosts_by_play = defaultdict["Play", set[str]](set)
-        for claim in claims:
-            own_plays = (play for play in plays if claim.address.startswith(play.address + SEPARATOR))
-            hosts_by_play[next(own_plays, plays[0])].add(claim.host)
-        hosts = sorted({*earlier, *(removal.claim.host for removal in removals)})
-        follow_recorded_way(runs.project, self._remover.ledger, hosts)
-        run = guard.start_ahead(runs.project, quiet_console(runs.project), runs.mode, runs.for_handlers(hosts))
-        run.log_in(hosts_by_play, {removal.machine for removal in removals if removal.may_lock_out}, plain_mode())
+        if not (guard and guard.opens_connections):
+            return []
+        return [each for each in removals if each.handlers and each.machine == each.claim.host in known_hosts]
+
+    def _log_in_ahead(self, removals: Sequence[Removal]) -> None:
+        """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
+        plays, hosts_by_play = self.runs.plays, defaultdict["Play", set[str]](set)
+        for removal in self._needing_login(removals) if plays else ():
+            own_plays = (play for play in plays if removal.claim.address.startswith(play.address + SEPARATOR))
+            hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
+        if hosts_by_play:
+            kept = {removal.machine for removal in removals if removal.may_lock_out}
+            self.runs.workers().session.log_in(hosts_by_play, kept, plain_mode())
 
     def _save(self, pending: ByHost) -> None:
         """Store the `pending` handlers of some hosts, besides those that stay pending there."""
@@ -272,27 +304,15 @@ class RemovalHandlers:
         deferred = self._deferred(removals, due, earlier)
         for host, handlers in due.items():
             self._waiting[host] |= {key: handlers[key] for key in deferred.get(host, ())}
-        remaining = {
-            host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due
-        }
-        code = 0
-        while due := {host: handlers for host, handlers in remaining.items() if handlers}:
-            self.runs.failures.clear()
-            pending = PendingNotifications(self.runs, due, self._save, on_run=self._has_run, warn=self._warn)
-            code = self._flush(removals, pending, sorted(due), needs_all_plays=bool(earlier))
-            remaining = {host: dict(pending.of(host)) for host in due}
-            # If only handlers have failed that are given up, an undo or destroy goes on with the remaining ones.
-            are_all_given_up = bool(self.runs.failures) and all(is_given_up for _, is_given_up in self.runs.failures)
-            if self._is_prune or not are_all_given_up:
-                break
-            code = 0
-        for host, handlers in remaining.items():
-            self._waiting[host] |= handlers
+        to_run = {host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due}
+        hosts = sorted(host for host, handlers in to_run.items() if handlers)
+        pending = _Notifications(self.runs, to_run, self._save, on_run=self._has_run, warn=self._warn)
+        failed = self._flush(removals, pending, hosts, needs_all_plays=bool(earlier)) if hosts else set[str]()
+        for host in hosts:
+            self._waiting[host] |= pending.of(host)
         self._remover.waiting_hosts = sorted(host for host, handlers in self._waiting.items() if handlers)
-        self.code = max(self.code, code)
-        if not code:
-            return set()
-        return {host for host, _ in self.runs.failures}.union(host for host in remaining if remaining[host])
+        # A failure may have ended the run before the handlers of other hosts.
+        return failed.union(filter(pending.of, hosts)) if failed else failed
 
     def _deferred(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> dict[str, set[str]]:
         """Return the keys of the `due` handlers that stay pending, by host."""
@@ -304,6 +324,7 @@ class RemovalHandlers:
                 # A host with `earlier` handlers has failed in them, and so has not returned to service.
                 if name in removal.pending and host in due and host not in earlier:
                     deferred[host].add(NOTIFY + name)
+        deferred.update((host, set(due[host])) for host in self._remover.unreachable.intersection(due))
         guard = self._remover.guard
         refusing = guard.refusing(deferred) if guard and deferred and self.runs.playbooks else ()
         if refusing:
@@ -327,22 +348,25 @@ class RemovalHandlers:
         if warning.code == "handler-given-up":  # `PartialRuns` reports all else
             self.runs.is_giving_up = True
             self._remover.project.warn(warning)
+            if self._is_prune:
+                self.code = max(self.code, FAILED)
 
     def _flush(
         self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str], *, needs_all_plays: bool
-    ) -> int:
-        """Run the plays that have the handlers of `removals`, and return the exit code."""
+    ) -> set[str]:
+        """Run the plays that have the handlers of `removals` on `hosts`, and return the hosts that have failed."""
         runs = self.runs
         addresses = {play for removal in removals for _, play, _ in removal.handlers}
         needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
-        plays = [play for play in runs.project.loader.plays.values() if needs_all_plays or play.address in addresses]
+        plays = [play for play in runs.plays if needs_all_plays or play.address in addresses]
         try:
-            involved = {*hosts, *(removal.claim.host for removal in removals)}
-            code = runs.run(plays, involved, pending, runs.for_handlers(hosts))
-            pending.end_includes(() if code else hosts)
+            failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts))
+            pending.end_includes(() if failed else hosts)
         finally:
             pending.write()
-        return code
+        if failed:
+            self.code = max(self.code, runs.workers().context.failed_hosts.exit_code)
+        return failed
 
 
 def with_playbooks(project: Project, playbooks: Sequence[str]) -> Project:

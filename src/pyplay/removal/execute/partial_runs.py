@@ -1,20 +1,21 @@
 """Run parts of a playbook for removals: the handlers, and the `pre_tasks` or `post_tasks` of a rolling play.
 
+They run within a batch of `in_batches`, and share its workers, its variables and its failed hosts. Each part runs as
+its own play does, since a batch may need the handlers of several plays.
+
 Those parts read variables that other tasks set. After an apply, the variables are still there. An undo first runs the
 tasks that set them, as far as those only read (see `scheduler.graph_run.targets`).
 """
 
 from __future__ import annotations
 
-from contextlib import contextmanager, nullcontext
+from contextlib import nullcontext
 from copy import copy
 from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_map
-from pyplay.calls.direct_calls import follow_recorded_way
-from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.sections import Section
@@ -23,31 +24,29 @@ from pyplay.plan.model.read_only_tasks import is_reading_command_task
 from pyplay.plan.model.steps import CONTROLLER
 from pyplay.recording.controller.pending_handlers import handler_labels
 from pyplay.removal.execute.by_module import MAX_REASON_LENGTH
-from pyplay.report.names import ReporterChoice
-from pyplay.run.console import Console
-from pyplay.run.runs import run_playbooks
+from pyplay.removal.execute.in_batches import RemovalWorkers
 from pyplay.run.stack_names import playbook_name
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
-from pyplay.tasks.contract.exit_codes import INTERRUPTED
+from pyplay.scheduler.play_run import PlayRun
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Mapping, Sequence
-    from contextlib import AbstractContextManager
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.model import Claim
     from pyplay.recording.controller.recorded_runs import Recording
+    from pyplay.removal.common.batches import RemovalBatch
     from pyplay.removal.execute.remover import Remover
     from pyplay.run.project import Project
     from pyplay.run.resume.pending_store import StoredHandlers
-    from pyplay.run.runs import Tracking
     from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.graph_run.targets import Preparation
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.contract.messages import TaskResult
+
+    Selects = Callable[[Task], bool]
 
 
 class PartialRuns(Observer):
@@ -62,7 +61,6 @@ class PartialRuns(Observer):
         with_sections: The addresses of the plays whose `pre_tasks` and `post_tasks` will run.
         prepared: The hosts on which the commands that set variables have already run.
         is_giving_up: Whether the next result is that of a handler which fails for lack of something that was removed.
-        failures: For each failure since the caller cleared the list, its host and whether its handler was given up.
     """
 
     def __init__(
@@ -79,19 +77,26 @@ class PartialRuns(Observer):
         self._answers = dict(answers or {})
         self._history = remover.console.history() if remover.console.history else None
         self._preparation: Preparation | None = None
-        self.mode = partial(plain_mode, recording.recorder.ledger_view if recording else None)
+        self._workers: RemovalWorkers | None = None
+        self._lacks_variables = recording is not None  # whether the workers have yet to learn those of the apply
         self.project = remover.project
         self.playbooks = playbooks
         self.undone: Collection[Claim] = ()
         self.with_sections: Collection[str] = ()
         self.prepared: set[str] = set()
         self.is_giving_up = False
-        self.failures: list[tuple[str, bool]] = []
 
     @property
     def plays(self) -> list[Play]:
         """The plays of `playbooks`."""
         return [play for _, plays in self.playbooks for play in plays]
+
+    def workers(self, batches: Iterable[RemovalBatch] = ()) -> RemovalWorkers:
+        """Return the workers of the operation. The first call must pass all its `batches`."""
+        if self._workers is None:
+            mode = partial(plain_mode, self._recording.recorder.ledger_view if self._recording else None)
+            self._workers = RemovalWorkers(self._remover, self.project, batches, mode)
+        return self._workers
 
     @property
     def preparation(self) -> Preparation:
@@ -106,50 +111,49 @@ class PartialRuns(Observer):
         self._preparation = targets_of(self.project, hosts).preparation(is_safe, self.with_sections)
         return self._preparation
 
-    def run(
-        self,
-        plays: Sequence[Play],
-        hosts: Collection[str],
-        observer: Observer,
-        tracking: Tracking,
-        *,
-        guarded: bool = True,
-    ) -> int:
-        """Run `plays` for the removals of `hosts`, and return the exit code. Raises AuthorError and KeyboardInterrupt.
+    def run(self, plays: Iterable[Play], hosts: Collection[str], observer: Observer, selects: Selects) -> set[str]:
+        """Within a batch, run the tasks that `selects` accepts on `hosts`, and return those hosts that have failed.
 
-        Unless the run changes nothing, it must be `guarded` against a lockout.
+        Raises AuthorError.
         """
-        project = self.project
-        guard = self._remover.guard if guarded else None
-        follow_recorded_way(project, self._remover.ledger, hosts)
-        run = guard.run_playbooks if guard else run_playbooks
+        workers = self.workers()
         observing = self._recording.recorder.observing if self._recording else nullcontext
-        console = quiet_console(project)
-        code = run(
-            project, console, [("", plays)], mode=self.mode, observer=observer, observing=observing, tracking=tracking
-        )
-        if code == INTERRUPTED:
-            raise KeyboardInterrupt
-        return code
+        with observing(OnHosts(observer, hosts)) as observed:
+            context = replace(workers.context, observer=observed, targeted=selects)
+            context = workers.guard.watching(context, workers.session)
+            for play in plays:
+                # That limit is about the whole batch, of which `hosts` may be only some.
+                if not PlayRun(context, replace(play, max_fail_percentage=None)).run().goes_on:
+                    break
+        return context.failed_hosts.out_of_run.intersection(hosts)
 
-    def for_handlers(self, hosts: Sequence[str]) -> Tracking:
-        """Return the function that adapts a run of the plays, so that it only runs the handlers of `hosts`."""
-        return self._after_apply if self._recording else partial(self.setting_variables, hosts)
+    def before_handlers(self, hosts: Collection[str]) -> Selects:
+        """Give the handlers of `hosts` the variables that are known, and return what selects the tasks to run first."""
+        if not self._recording:
+            return self.setting_variables(hosts)
+        recorder, store = self.workers().context.recorder, self.project.store
+        if self._lacks_variables:  # the workers of the apply were closed after its login check
+            self._lacks_variables = False
+            for host in (*self.project.inventory.hosts, CONTROLLER):
+                for layer in ("facts", "set_facts", "include_vars"):
+                    if values := store.layer(layer, host):
+                        recorder.write(host, layer, copy(values))
+        # A removal is a change of its task, so a handler with `when: sites is changed` must run.
+        for host, name in self._registered_names():
+            if is_map(result := store.layer("set_facts", host).get(name)):
+                recorder.write(host, "set_facts", {name: {**result, "changed": True}})
+        return lambda _task: False
 
-    def setting_variables(
-        self, hosts: Sequence[str], context: RunContext, *, is_first: bool = False
-    ) -> AbstractContextManager[RunContext]:
-        """Return `context`, changed so that the plays only set the variables of their handlers, and run those.
+    def setting_variables(self, hosts: Collection[str], *, is_first: bool = False) -> Selects:
+        """Return what selects the tasks that set the variables of the handlers of `hosts`.
 
-        Without `hosts`, the plays run on all of theirs. If the run `is_first`, no removal has been made yet.
+        If their run `is_first`, no removal has been made yet.
         """
-        self._pass_variables(hosts, context)
-        changed = self._registered_names()
+        recorder, changed = self.workers().context.recorder, self._registered_names()
         # The tasks that change a host do not run, so make up the results that `when: sites is changed` reads.
         for name in self.preparation.made_up:
             for host in hosts:
-                context.recorder.write(host, "set_facts", {name: {"changed": (host, name) in changed, "failed": False}})
-        options = replace(context.options, limit=HostNames(",".join(hosts))) if hosts else context.options
+                recorder.write(host, "set_facts", {name: {"changed": (host, name) in changed, "failed": False}})
         # A command may fail once its program has been removed, so the result from before the removals is kept.
         with_commands = is_first or not self.prepared.issuperset(hosts)
         # What `pre_tasks` have found before the drain must still be there for `post_tasks`.
@@ -157,29 +161,7 @@ class PartialRuns(Observer):
         skipped = Section(
             block for play in plays for block in (*(() if is_first else play.pre_tasks), *play.post_tasks)
         )
-
-        def selects(task: Task) -> bool:
-            return self.preparation.selects(task, with_commands=with_commands) and task.address not in skipped
-
-        return nullcontext(replace(context, options=options, targeted=selects))
-
-    def _after_apply(self, context: RunContext) -> AbstractContextManager[RunContext]:
-        """Return `context`, changed so that the plays only flush their handlers, with the variables of the apply."""
-        self._pass_variables((), context)
-        # A removal is a change of its task, so a handler with `when: sites is changed` must run.
-        for host, name in self._registered_names():
-            if is_map(result := self.project.store.layer("set_facts", host).get(name)):
-                context.recorder.write(host, "set_facts", {name: {**result, "changed": True}})
-        return nullcontext(replace(context, targeted=_no_task))
-
-    def _pass_variables(self, hosts: Sequence[str], context: RunContext) -> None:
-        """Give the workers of `context` the variables that earlier runs have set for `hosts`, or for all hosts."""
-        if not hosts or self.preparation.reads_other_hosts:
-            hosts = list(context.inventory.hosts)
-        for host in (*hosts, CONTROLLER):
-            for layer in ("facts", "set_facts", "include_vars"):
-                if values := self.project.store.layer(layer, host):
-                    context.recorder.write(host, layer, copy(values))
+        return lambda task: self.preparation.selects(task, with_commands=with_commands) and task.address not in skipped
 
     def _registered_names(self) -> set[tuple[str, str]]:
         removed = (claim for removal in self._remover.done for claim in removal.claims)
@@ -187,22 +169,15 @@ class PartialRuns(Observer):
 
     def run_section(self, play: Play, hosts: Sequence[str], *, is_pre: bool) -> set[str]:
         """Run the `pre_tasks` or else the `post_tasks` of `play` on `hosts`, and return the hosts that have failed."""
-        section = Section(play.pre_tasks if is_pre else play.post_tasks)
-        if not hosts or not (play.pre_tasks if is_pre else play.post_tasks):
+        blocks = play.pre_tasks if is_pre else play.post_tasks
+        if not (hosts and blocks):
             return set()
-        observer = _SectionRun(self, hosts, self._remover.print_line)
-        failed: set[str] = set()
+        section, observer = Section(blocks), _SectionRun(self, play, self._remover.print_line)
 
         def selects(task: Task) -> bool:
             return task.address in section or (is_pre and traits_of(task.resolved_action).gathers_facts)
 
-        @contextmanager
-        def tracking(context: RunContext) -> Generator[RunContext]:
-            self._pass_variables(hosts, context)
-            yield replace(context, targeted=selects)
-            failed.update(context.failed_hosts.hosts)
-
-        self.run([replace(play, serial=())], hosts, observer, tracking)
+        failed = self.run([replace(play, serial=())], hosts, observer, selects)
         # A host that has left its `pre_tasks` early, as by `end_host`, may not be drained.
         return failed.union(set(hosts) - observer.finished if is_pre else ())
 
@@ -238,33 +213,37 @@ class PartialRuns(Observer):
             kind = "handler" if is_handler else "task"
             failure = f"The {kind} {name} failed on {result.host}{self.describe_failure(result)}"
             self._remover.print_line(failure)
-            if not result.ignored and not iterator.state(result.host).guarded:  # `guarded`: a `rescue` handles it
-                self.failures.append((result.host, is_given_up))
-                if self._history is not None and (self._recording or not is_given_up):
-                    self._history.reverted(result.host, name, task.action, (), failure)
+            # `guarded`: a `rescue` handles it. A handler that is given up fails a prune, but not an undo.
+            is_final = self._recording if is_given_up else not (result.ignored or iterator.state(result.host).guarded)
+            if is_final and self._history is not None:
+                self._history.reverted(result.host, name, task.action, (), failure)
         elif result.skipped and "false_condition" in result.result:
             self._remover.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
         elif not result.includes:
             self._remover.print_line(f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}.")
 
 
-class _SectionRun(ForwardingObserver):
-    """Runs a play for `hosts` only, and reports its tasks. Variables such as `ansible_play_hosts` have all its hosts.
+class OnHosts(ForwardingObserver):
+    """Runs plays for `hosts` only. Variables such as `ansible_play_hosts` still have all hosts of a play."""
 
-    `finished` has the hosts that have come to the play's end.
-    """
-
-    _last_flush: Task
-
-    def __init__(self, observer: Observer, hosts: Sequence[str], print_line: Callable[[str], None]) -> None:
+    def __init__(self, observer: Observer, hosts: Collection[str]) -> None:
         super().__init__(observer)
-        self._hosts = hosts
-        self._print_line = print_line
-        self.finished: set[str] = set()
+        self._hosts = set(hosts)
 
     def host_order(self, play: Play, hosts: list[str]) -> list[str]:
-        self._last_flush = play.flush_points[-1]
+        """Omit the other hosts from the batches."""
+        del play
         return [host for host in hosts if host in self._hosts]
+
+
+class _SectionRun(ForwardingObserver):
+    """Reports the tasks of `play`. `finished` has the hosts that have come to its end."""
+
+    def __init__(self, observer: Observer, play: Play, print_line: Callable[[str], None]) -> None:
+        super().__init__(observer)
+        self._last_flush = play.flush_points[-1]
+        self._print_line = print_line
+        self.finished: set[str] = set()
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
@@ -288,14 +267,3 @@ def registered_names(project: Project, claims: Collection[Claim]) -> set[tuple[s
     names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
     addresses = ((claim.host, stable_address(claim.address)) for claim in claims)
     return {(host, names[address]) for host, address in addresses if address in names}
-
-
-def quiet_console(project: Project) -> Console:
-    """Return a console for one more run of the plays of `project`, which shows only warnings."""
-    return Console(
-        project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
-    )
-
-
-def _no_task(_task: Task) -> bool:
-    return False

@@ -43,13 +43,13 @@ from pyplay.removal.common.selection import removal_command
 from pyplay.removal.execute.history_steps import HistorySteps
 from pyplay.removal.execute.outcomes import UNREACHABLE, transaction_of, without_claims
 from pyplay.removal.undo.undoing import not_undone
-from pyplay.report.shown import one_line
+from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
 
+    from pyplay.calls.direct_calls import OpenPlay
     from pyplay.calls.login_guard import LoginGuard
-    from pyplay.language.playbook.model import Play
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.undo import UndoRule
     from pyplay.ledger.store.sql import Ledger
@@ -80,12 +80,12 @@ class Remover:
 
     Attributes:
         unknown_hosts: The hosts that have claims in the ledger, but are not in the inventory.
+        unreachable: The machines that did not answer.
         done: The removals that have changed a host.
         code: The exit code so far.
         has_run: Whether `as_run` has been called.
         waiting_hosts: The hosts whose handlers are still pending.
-        throttle: How many machines may be changed at a time, or 0.
-        play: While an apply prunes a batch, the play that is running. The calls then use the apply's workers.
+        open_play: During a batch, the play whose workers make the calls.
     """
 
     def __init__(
@@ -102,7 +102,7 @@ class Remover:
         self._update_entry = update_entry
         self.guard = guard
         self.unknown_hosts: set[str] = set()
-        self._unreachable: set[str] = set()  # machines
+        self.unreachable: set[str] = set()
         self._counts: Counter[str] = Counter()  # by verb
         self._run = project.run_id  # the removals are recorded as changes of this run; "" in an undo
         self._is_undo = False  # set by `as_run`
@@ -115,10 +115,7 @@ class Remover:
         self.code = 0
         self.has_run = False
         self.waiting_hosts: list[str] = []
-
-        # Set for each batch.
-        self.throttle = 0
-        self.play: Play | None = None
+        self.open_play: OpenPlay | None = None
 
     @cached_property
     def _declarations(self) -> Declarations:
@@ -173,10 +170,8 @@ class Remover:
     def notes(self) -> tuple[str, ...]:
         """Return notes about the hosts that are skipped or unreachable."""
         if not self.unknown_hosts:
-            return self.forget_hint(self._unreachable)
-        names = ", ".join(sorted(self.unknown_hosts)[:5])
-        if len(self.unknown_hosts) > 5:
-            names += " …"
+            return self.forget_hint(self.unreachable)
+        names = join_names(sorted(self.unknown_hosts))
         hint = (
             "Check -i. To undo or destroy on a host that is not in the inventory, use `-i NAME, --limit NAME`. "
             "This also reverts changes that the host's tasks made on other hosts."
@@ -184,7 +179,7 @@ class Remover:
         return (
             f"Skipped because they are in the ledger but not in the inventory: {names}.",
             hint,
-            *self.forget_hint(self.unknown_hosts | self._unreachable),
+            *self.forget_hint(self.unknown_hosts | self.unreachable),
         )
 
     def forget_hint(self, hosts: Collection[str]) -> tuple[str, ...]:
@@ -269,22 +264,27 @@ class Remover:
         requested = {machine: Graph(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
-        from pyplay.calls.direct_calls import DirectCallFailure, call_hosts, call_in_play  # noqa: PLC0415  # these load the workers' code
+        from pyplay.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.removal.execute.removal_calls import RemovalCall  # noqa: PLC0415
 
         # Check mode cannot end a login. But after a lockout, only the guard's open connections reach the machines.
         guard = self.guard if self.guard and (self.guard.undoing or not check) else None
 
+        open_play = None if guard and guard.undoing else self.open_play
+
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
             if isinstance(answer, DirectCallFailure):
                 answer = [RemovalAnswer(Status.FAILED, UNREACHABLE if answer.unreachable else "", quote=answer.reason)]
             if answer and answer[-1].reason == UNREACHABLE:
-                self._unreachable.add(machine)
+                self.unreachable.add(machine)
             answered = list(zip(requested[machine], answer, strict=False))
             changed = [removal for removal, outcome in answered if outcome.status is Status.DONE]
             if guard and changed:
-                host = changed[0].claim.host if self.play else machine
-                guard.changed(machine, host, f"to {describe(changed[-1].entry)}", self.play)
+                name = f"to {describe(changed[-1].entry)}"
+                if open_play and machine in open_play.hosts:
+                    guard.changed(machine, open_play.hosts[machine], name, open_play.play, open_play.run)
+                else:
+                    guard.changed(machine, machine, name)
                 for removal in changed:
                     guard.note_undo(machine, f"the removal of {describe(removal.entry)}", is_known=not removal.loss)
             on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
@@ -293,11 +293,11 @@ class Remover:
             name: RemovalCall(self.ledger, group, self._run, check=check, diff=diff)
             for name, group in requested.items()
         }
-        if self.play and guard:
-            hosts = {machine: group[0].claim.host for machine, group in requested.items()}
-            call_in_play(guard.latest_run, self.play, hosts, calls, on_answer=on_answer, throttle=self.throttle)
-        else:
-            call_hosts(self.project, self.ledger, calls, on_answer=on_answer, guard=guard, throttle=self.throttle)
+        if open_play:
+            open_play.call({name: calls.pop(name) for name in requested if name in open_play.hosts}, on_answer)
+        if calls:  # they need workers of their own
+            throttle = open_play.throttle if open_play else 0
+            call_hosts(self.project, self.ledger, calls, on_answer=on_answer, guard=guard, throttle=throttle)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, RemovalAnswer] | None = None) -> None:
         """Record in the ledger that `removals` were carried out. Raises LedgerError."""
@@ -387,6 +387,18 @@ class Remover:
             if not any(removal.changes for removal in group):  # this machine needs no call
                 self.record(group)
         self.call_machines(chain(*groups.values()), partial(self._record_outcomes, groups), check=False)
+
+    def omit_unreachable(self, removals: Iterable[Removal], more_hosts: Iterable[str] = ()) -> None:
+        """Report the `unreachable` hosts among those of `removals` and `more_hosts`, which are in no batch."""
+        omitted = [removal for removal in removals if removal.claim.host in self.unreachable]
+        self.carry_out([removal for removal in omitted if removal.disposition is Disposition.FAIL])
+        if hosts := self.unreachable.intersection(more_hosts).union(self.hosts_that_missed(omitted)):
+            self.code = max(self.code, FAILED)
+            self.print_line(f"Skipped because they are unreachable: {join_names(sorted(hosts))}.")
+
+    def finish_hosts(self, hosts: Iterable[str]) -> None:
+        """Tell the status that `hosts` have no further batch, so that a crash cannot leave them as interrupted."""
+        self._history.finish(hosts)
 
     @property
     def totals(self) -> str:

@@ -18,7 +18,7 @@ from pyplay.recording.controller.rollouts import unfinished_of
 from pyplay.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
 from pyplay.removal.common.order import Graph
 from pyplay.removal.common.selection import PRE_POST_OPTION
-from pyplay.removal.execute.in_batches import in_batches
+from pyplay.removal.execute.dry_run import Rehearsal
 from pyplay.removal.execute.remover import FAILED
 from pyplay.report.shown import join_names
 from pyplay.run.history.queries import failed_hosts
@@ -63,27 +63,45 @@ class Rollback:
         failed = set[str]().union(*self._unfinished.values())
         if run.rollouts is None:  # its release has recorded no failures in the ledger
             failed |= failed_hosts(run.name) | {task.host for task in pending}
-        schedule = Schedule(rollouts, failed)
+        self._schedule, self._removals = Schedule(rollouts, failed), removals
         self._maybe_drained = [
             HostTask(host, play)
             for play, hosts in self._unfinished.items()
             for host in sorted(hosts)
-            if schedule.rollout_at(play).is_rolling and remover.covers_host(host)
+            if self._schedule.rollout_at(play).is_rolling and remover.covers_host(host)
         ]
-        self.batches = schedule.batches(removals, [*pending, *(self._maybe_drained if drains else ())])
-        self.drained: defaultdict[str, list[str]] = defaultdict(list)  # the hosts, by the address of their play
-        for batch in self.batches:
-            if drains and batch.rollout.is_rolling:
-                self.drained[batch.rollout.play] += batch.hosts
+        self._tasks = [*pending, *(self._maybe_drained if drains else ())]
         self._plays = {play.address: play for play in handlers.runs.plays}
-        handlers.runs.with_sections = list(self.drained)
+        self._make_batches()
 
-    @property
-    def due_handlers(self) -> dict[str, set[str]]:
-        """The keys of the handlers that are to run, by host."""
+    def _make_batches(self) -> None:
+        """Set `batches`, and `drained`, which has the hosts whose sections run by the address of their play."""
+        unreachable = self._remover.unreachable
+        # Without its drain, nothing of a host is rolled back, even on other machines.
+        omitted = unreachable if self._drains else set[str]()
+        removals = [each for each in self._removals if each.claim.host not in omitted]
+        self.batches = self._schedule.batches(removals, self._tasks, unreachable)
+        self.drained: defaultdict[str, list[str]] = defaultdict(list)
+        for batch in self.batches:
+            if self._drains and batch.rollout.is_rolling:
+                self.drained[batch.rollout.play] += batch.hosts
+        self._handlers.runs.with_sections = list(self.drained)
+
+    def rehearse(self) -> Rehearsal:
+        """Check that the handlers and sections can run. Hosts that do not answer leave the batches."""
+        self._handlers.runs.workers(self.batches)
+        rehearsal = Rehearsal(self._handlers.runs, self._due_handlers(), self.drained)
+        rehearsal.run()
+        self._remover.unreachable |= rehearsal.unreachable
+        self._make_batches()
+        return rehearsal
+
+    def _due_handlers(self) -> dict[str, set[str]]:
+        """Return the keys of the handlers that are to run, by host."""
         due: defaultdict[str, set[str]] = defaultdict(set)
-        for task, handlers in self._pending.items():
-            due[task.host].update(handlers)
+        for task in (task for batch in self.batches for task in batch.tasks):
+            if task in self._pending:
+                due[task.host].update(self._pending[task])
         for removal in (removal for batch in self.batches for removal in batch.removals):
             for host, _play, name in removal.handlers:
                 due[host].add(NOTIFY + name)
@@ -124,9 +142,10 @@ class Rollback:
                 earlier[task.host] |= self._pending[task]
             if batch.rollout.play in self.drained:
                 return self._while_drained(batch, earlier)
-            return self._handlers.around(batch, earlier, find_playbooks)
+            return self._handlers.around(batch, earlier)
 
-        in_batches(self._remover, self.batches, around)
+        self._remover.omit_unreachable(self._removals, (task.host for task in self._tasks))
+        self._handlers.carry_out(self.batches, around, find_playbooks, self._removals)
         self._handlers.report_pending()
 
     def _while_drained(self, batch: RemovalBatch, earlier: Mapping[str, Mapping[str, str]]) -> set[str]:

@@ -6,14 +6,16 @@ If anything is not as planned, the orphans are left to the prune after all plays
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
+from pyplay.calls.direct_calls import OpenPlay
 from pyplay.language.playbook.sections import Section
+from pyplay.plan.model.removals import by_machine
 from pyplay.plan.model.steps import Verdict
 from pyplay.recording.controller.pending_handlers import stored_handlers
 from pyplay.removal.common.dispositions import describe
 from pyplay.removal.execute.debts import RemovalDebts
-from pyplay.removal.execute.notifying import pending_of
+from pyplay.removal.execute.notifying import needs_removed, pending_of
 from pyplay.removal.execute.partial_runs import registered_names
 from pyplay.removal.pruning import recheck_orphans
 from pyplay.report.shown import join_names
@@ -22,6 +24,7 @@ from pyplay.scheduler.forwarding import ForwardingObserver
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.calls.login_guard import LoginGuard
     from pyplay.language.playbook.model import Task
     from pyplay.plan.model.removals import Removal
     from pyplay.planning.controller.apply.apply_observer import Applier
@@ -30,6 +33,7 @@ if TYPE_CHECKING:
     from pyplay.removal.execute.remover import Remover
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class BatchPrune(ForwardingObserver):
@@ -59,6 +63,11 @@ class BatchPrune(ForwardingObserver):
                 self._prune(batch, removals)
         super().meta_reached(iterator, task, hosts, handlers)
 
+    def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+        """Continue a rollout after a handler that needs what was pruned. The play's own checks decide on the host."""
+        batch = self._progress.batch
+        return batch is not None and batch.rollout.is_rolling and needs_removed(self._progress, iterator, task, result)
+
     def _has_applied_all(self, batch: Batch, host: str) -> bool:
         """Whether `host` has orphans here, has had no failure, and has made all planned changes up to its handlers."""
         if (batch.play.address, host) not in self._removals or host in self._progress.failures.hosts:
@@ -86,11 +95,17 @@ class BatchPrune(ForwardingObserver):
         done_before = len(remover.done)
         batch.context.reporter.caught_up()
         self._applier.note_removals()
-        remover.play, remover.throttle = batch.play, recording.throttle_of(batch.play.address)
+        remover.open_play = OpenPlay(
+            run=cast("LoginGuard", remover.guard).latest_run,
+            play=batch.play,
+            hosts={machine: group[0].claim.host for machine, group in by_machine(removals).items()},
+            throttle=recording.throttle_of(batch.play.address),
+            keeps_logins=True,
+        )
         try:
             remover.carry_out(removals)
         finally:
-            remover.play = None
+            remover.open_play = None
         done = remover.done[done_before:]
         recording.recorder.changed += len(done)
         keep_debts_of(done)
