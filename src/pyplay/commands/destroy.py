@@ -1,69 +1,20 @@
-"""The command `pyplay destroy`, which reverts all that a playbook manages according to the ledger.
-
-It locks the hosts, chooses the removals, tries them in check mode, shows them, gets approval, and carries them out.
-
-`plan --destroy` saves the removals instead. It holds no lock, so its apply works them out again and refuses to go on if
-they differ.
-
-To *probe* a removal is to try it in check mode.
-"""
+"""The commands `pyplay destroy` and `plan --destroy`, and the apply of such a plan."""
 
 from __future__ import annotations
 
-import shlex
-from contextlib import closing, contextmanager
-from functools import partial
-from typing import TYPE_CHECKING, Any
+from contextlib import closing
+from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.calls.login_guard import WARN
 from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.lockouts import guarding_logins
-from pyplay.commands.reverting import (
-    conclude,
-    confirm,
-    current_rollouts,
-    end_command,
-    lock_scopes,
-    open_command,
-    report_unsettled,
-    settle_applies,
-)
-from pyplay.inspection.observed import forget_observed
-from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError, StaleError
-from pyplay.ledger.runs import read_runs
-from pyplay.ledger.store.trimming import trim
+from pyplay.commands.reverting import end_command, open_command
 from pyplay.plan.model.basis import stale_reasons
-from pyplay.plan.model.removals import Disposition, Orphans, Removal
 from pyplay.plan.model.steps import Basis, Plan
-from pyplay.recording.controller.last_declared import outdated_removals
-from pyplay.recording.controller.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
-from pyplay.recording.controller.rebuilt_hosts import forget_rebuilt
-from pyplay.recording.controller.rollouts import latest_rollouts
-from pyplay.recording.worker.protection import RULE, check_removals, refuse
-from pyplay.removal.common.batches import Schedule, batch_notes, combined
-from pyplay.removal.common.dispositions import describe
-from pyplay.removal.common.retention import PlannedResources, decide
-from pyplay.removal.common.selection import Selection, count_left, left_note, reopened, with_commands
-from pyplay.removal.common.stack_notes import stack_notes
-from pyplay.removal.execute.actions import with_actions
-from pyplay.removal.execute.notifying import RemovalHandlers, naming_handlers, unless_warned, with_all_handlers
-from pyplay.removal.execute.probing import probe
-from pyplay.removal.execute.remover import FAILED, Remover
-from pyplay.report.shown import join_names, printable
-from pyplay.run.dependencies import analyses_of
-from pyplay.scheduler.graph.model import Reason
-from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
+from pyplay.recording.controller.opening import open_ledger, project_of, stack_of
+from pyplay.removal.api import open_destroy, refuse_stale
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterator, Sequence
-
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+    from pyplay.removal.api import Destroying
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
@@ -72,188 +23,21 @@ if TYPE_CHECKING:
 def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
     """Revert every resource that a stack manages, and return the exit code. Raises AuthorError."""
     with open_command(request, caller, "destroy", auto_approve=auto_approve) as (project, console, ledger, history):
-        stack, remover = stack_of(project), Remover(project, console, ledger)
-        with _destroying(remover, stack, project_of(project), locks=not request.check) as removals:
-            notes = list(stack_notes(project, ledger, stack, removals))
-            if not ledger.scopes(stack):
-                for line in (_nothing_to_destroy(stack), *notes):
-                    remover.print_line(line)
-                return history.ended(report_unsettled(remover, stack))
-            schedule = _schedule(remover, stack)
-            probed = probe(remover, _spared(remover, removals, schedule), diff=request.diff)
-            probed = with_actions(with_all_handlers(probed) if request.only else naming_handlers(probed))
-            selection = Selection(ledger, stack, request.only)
-            probed = selection.without_new_claims(probed)
-            notes += batch_notes(schedule.batches(probed, unreachable=remover.unreachable), "destroy")
-            code = confirm(remover, _orphans(remover, stack, probed, notes), "destroy", ask=not auto_approve)
+        stack, owner = stack_of(project), project_of(project)
+        with open_destroy(project, console, ledger, stack, owner, locks=not request.check) as destroying:
+            code = destroying.confirm(ask=not auto_approve)
             if code is None:
-                code = _carry_out_destroy(remover, probed, stack, schedule, auto_approve=auto_approve)
-            code = code or _report_not_reverted(remover, selection.not_reverted(probed, force=request.force_removal))
-            unsettled_code = report_unsettled(remover, stack)
-            return end_command(history, code or unsettled_code)
-
-
-@contextmanager
-def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Generator[list[Removal]]:
-    """Yield the removals that destroy `stack` of the project `owner`, not yet probed. Raises AuthorError.
-
-    With `locks`, their scopes are locked within the block.
-    """
-    project, ledger = remover.project, remover.ledger
-    check_stack(project, ledger, stack, owner)
-    settle_applies(project, ledger, stack, waits=locks)
-    _check_was_applied(project, ledger, stack)
-    selection = Selection(ledger, stack, project.request.only)
-
-    def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether `claim` ends. Its `prevent_destroy` stays in force if the resource is `shared` with another stack."""
-        is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
-        return claim.stack == stack and selection.has(entry, claim) and remover.covers(claim) and not is_protected
-
-    def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
-        return selection.has(entry, claim) if selection.named else remover.may_take_data(stack, entry, claim)
-
-    def claims_in(scope: str) -> Iterator[Claim]:
-        return (claim for entry in reopened(ledger.entries(scope).values(), is_asked_for) for claim in entry.claims)
-
-    scopes = ledger.scopes(stack)
-    with_data, force = project.request.with_data, selection.named if project.request.force_removal else ()
-    with lock_scopes(remover, scopes, claims_in, stack, "destroy", takes=locks and bool(scopes)) as covered:
-        removals, errors = list[Removal](), list["Diagnostic"]()
-        depends_on = edges_of(project) if scopes else []
-        for entries in map(ledger.entries, covered):
-            claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
-            shared = {key for key, claim in claims if claim.stack != stack and claim.present}
-            ends = partial(is_ending, shared)
-            candidates = reopened(entries.values(), is_asked_for)
-            decided = decide(
-                candidates,
-                ends,
-                PlannedResources(),
-                remover.rule,
-                with_data=with_data,
-                force=force,
-                depends_on=depends_on,
-            )
-            removals += map(_explain_absent_resource, decided)
-            errors += check_removals(decided, entries, "destroy")
-        refuse(errors)
-        yield removals
-
-
-def _schedule(remover: Remover, stack: str) -> Schedule:
-    """Return the batches of the plays of `stack`, according to its playbook if that can be read, and to the ledger."""
-    current = current_rollouts(remover.project, lambda: remover.project.request.playbooks)
-    return Schedule(combined(current or (), latest_rollouts(remover.ledger, stack)))
-
-
-def _spared(remover: Remover, removals: Sequence[Removal], schedule: Schedule) -> Sequence[Removal]:
-    """Return `removals`, changed to keep what other hosts or other names of a machine still need."""
-    return remover.spare_replicated(remover.spare_shared(removals), lambda: schedule)
-
-
-def _orphans(remover: Remover, stack: str, removals: Sequence[Removal], notes: Sequence[str]) -> Orphans:
-    """Return what a destroy shows: its probed `removals`, and `notes`."""
-    ledger, listed = remover.ledger, {removal.key for removal in removals}
-    unlisted = (
-        [entry for key, entry in ledger.entries(scope).items() if key not in listed] for scope in ledger.scopes(stack)
-    )
-    left = sum(count_left(entries, stack) for entries in unlisted)
-    orphans = Orphans(
-        removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes, *left_note(left)), defers_handlers=True
-    )
-    return with_commands(orphans, remover.project.request, stack)
-
-
-def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:
-    """Raise LedgerError if the ledger knows nothing of `stack`. A job that destroys the wrong name must not pass."""
-    check_workspace(ledger)
-    if ledger.scopes(stack):
-        return
-    known = sorted({run.stack for run in read_runs(ledger)})
-    if stack in known:  # it has been destroyed already, or manages nothing
-        return
-    # Playbooks that are applied together share a stack, such as `db.yml+web.yml`.
-    joint = next((name for name in known if set(name.split("+")) & set(stack.split("+"))), None)
-    hint = f"the playbook was applied as part of --stack {shlex.quote(joint)}" if joint else did_you_mean(stack, known)
-    hint = " ".join(stack_notes(project, ledger, stack, ())) or hint
-    message = f"the ledger {ledger.database.shown} has no record of the stack {stack}"
-    hint = hint or f"{ONLY_APPLY_RECORDS}\notherwise, check --stack, --workspace and the current directory"
-    raise LedgerError.of("empty-ledger", message, help=hint)
-
-
-def _nothing_to_destroy(stack: str) -> str:
-    return f"Nothing to destroy: the ledger has no resources for the stack {stack}."
-
-
-def _carry_out_destroy(
-    remover: Remover, removals: Sequence[Removal], stack: str, schedule: Schedule, *, auto_approve: bool
-) -> int:
-    """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
-    if not removals:
-        return 0
-    handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
-    request = remover.project.request
-    with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as remover.guard:
-        batches = schedule.batches(removals, unreachable=remover.unreachable)
-        with remover.as_run(stack, "destroy", removals):
-            remover.omit_unreachable(removals)
-            if remover.guard.choice != WARN:  # a lockout can be rolled back, but the work of handlers cannot
-                handlers.carry_out(batches, handlers.around)
-            elif request.only:
-                handlers.carry_out(batches, handlers.around, lambda: request.playbooks, removals)
-            else:
-                handlers.carry_out(batches, handlers.around_destroy, lambda: request.playbooks, unless_warned(removals))
-            handlers.report_pending()
-        trim(remover.ledger, stack, remover.project.settings.undo_runs)
-        code = conclude(remover, removals, "destroy")
-        if not code and not request.only:
-            handlers.debts.drop_all(hosts)
-            forget_rebuilt(remover.ledger, stack, hosts)
-            forget_observed(remover.ledger, stack, hosts)
-        handlers.debts.report(hosts)
-        read_after_removals(remover, stack)
-    if not code:
-        check_drift_again(remover.project, remover.console, remover.ledger, stack, hosts)
-    return code or handlers.code
-
-
-def _explain_absent_resource(removal: Removal) -> Removal:
-    """Add an explanation to the removal of a resource that a task deleted. Return any other removal unchanged.
-
-    Such a resource is not restored, so it is shown as forgotten.
-    """
-    entry = removal.entry
-    was_deleted = entry.attributes is None and entry.original is not None
-    if removal.disposition is Disposition.RELEASE and was_deleted:
-        return replace(
-            removal, disposition=Disposition.FORGET, reason="destroy does not restore resources that a task removed"
-        )
-    return removal
-
-
-def _report_not_reverted(remover: Remover, names: Sequence[str]) -> int:
-    """Name the resources of `--only` that stay, and return the exit code."""
-    if not names:
-        return 0
-    remover.print_line(f"Not reverted: {join_names(names)}.")
-    if remover.is_limited:
-        remover.print_line("--only does not revert resources on hosts that --limit excludes.")
-    return FAILED
+                code = _carry_out(destroying, auto_approve=auto_approve)
+            return end_command(history, destroying.report_remainder(code))
 
 
 def plan_destroy(project: Project, console: Console) -> Plan:
     """Return the plan of what `destroy` would do. No host is changed, and no lock is taken. Raises AuthorError."""
     with closing(open_ledger(project)) as ledger:
         project.check_limit()
-        stack, remover = stack_of(project), Remover(project, console, ledger)
-        with _destroying(remover, stack, project_of(project), locks=False) as decided:
-            schedule = _schedule(remover, stack)
-            removals = probe(remover, _spared(remover, decided, schedule), diff=True)
-        notes = [] if ledger.scopes(stack) else [_nothing_to_destroy(stack)]
-        notes += stack_notes(project, ledger, stack, decided)
-        notes += batch_notes(schedule.batches(removals, unreachable=remover.unreachable), "destroy")
-        orphans = _orphans(remover, stack, with_actions(naming_handlers(removals)), notes)
+        stack, owner = stack_of(project), project_of(project)
+        with open_destroy(project, console, ledger, stack, owner, locks=False) as destroying:
+            orphans = destroying.planned()
         basis = Basis(
             lineage=ledger.lineage(),
             workspace=ledger.workspace,
@@ -261,7 +45,7 @@ def plan_destroy(project: Project, console: Console) -> Plan:
             versions={},
             machines={},
             serial=ledger.serial(),
-            project=project_of(project),
+            project=owner,
         )
     return Plan(hosts={}, ledger=basis, orphans=orphans, destroys=True)
 
@@ -272,73 +56,20 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis, 
     Raises StaleError, and changes nothing, unless a new plan would have the same removals.
     """
     with closing(open_ledger(project)) as ledger:
-        _refuse(stale_reasons(plan, ledger, trusts_unchanged=False))
-        remover = Remover(project, console, ledger)
-        with _destroying(remover, basis.stack, basis.project, locks=True) as decided:
-            schedule = _schedule(remover, basis.stack)
-            current = with_actions(probe(remover, _spared(remover, decided, schedule)))
-            _refuse(_differences(plan.orphans.removals, current))
-            _refuse(outdated_removals(plan, ledger))
-            code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack, schedule, auto_approve=auto_approve)
-            return code or report_unsettled(remover, basis.stack)
+        refuse_stale(stale_reasons(plan, ledger, trusts_unchanged=False))
+        with open_destroy(project, console, ledger, basis.stack, basis.project, locks=True) as destroying:
+            destroying.check_plan(plan)
+            return _carry_out(destroying, auto_approve=auto_approve) or destroying.report_remainder(0)
 
 
-def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iterator[str]:
-    """Yield a reason for each resource whose `current` removal is not the `planned` one."""
-    unmatched = {removal.key: removal for removal in current}
-    for old in planned:
-        new = unmatched.pop(old.key, None)
-        name = f"{describe(old.entry)} on {old.key.scope}"
-        if new is None:
-            yield f"{name} is no longer in the ledger"
-        elif _recorded(new) != _recorded(old):
-            yield f"{name} was updated in the ledger"
-        elif new.disposition is not old.disposition:
-            yield f"{name} has changed"
-    yield from (f"{describe(new.entry)} on {new.key.scope} is not in the plan" for new in unmatched.values())
-
-
-def _recorded(removal: Removal) -> tuple[Any, ...]:
-    return removal.entry.version, removal.entry.run
-
-
-def _refuse(reasons: Iterator[str]) -> None:
-    """Raise StaleError with the first of `reasons`, if there is one."""
-    if reason := next(reasons, ""):
-        message = printable(f"the plan is stale, so nothing was destroyed: {reason}")
-        raise StaleError.of("stale-plan", message, help="make a new plan")
-
-
-def edges_of(project: Project) -> list[tuple[str, str]]:
-    """Return the dependencies as pairs of task addresses. In each pair, the first task depends on the second.
-
-    If the playbook cannot be read, warn and return an empty list, because `destroy` must work without a playbook.
-    """
-    try:
-        return list(_edges(project)) if project.request.playbooks else []
-    except AuthorError as error:
-        diagnostic = error.diagnostics[0]
-        message = f"the removal order is based only on the ledger: {diagnostic.message}"
-        hint = "this matters only if the playbook uses depends_on"
-        project.warn(Diagnostic("destroy-order", message, diagnostic.origin, help=hint, severity=Severity.WARNING))
-        return []
-
-
-def _edges(project: Project) -> Iterator[tuple[str, str]]:
-    loader = project.new_loader()
-    analyses = analyses_of(project, [play for _, plays in project.load_plays(loader) for play in plays])
-    for play in analyses.plays:
-        expanded_play = ExpandedPlay(analyses, play, loader)
-        if analyses.uses_graph(play):  # there, a task also waits for those whose results it reads
-            reasons = (Reason.DEPENDS_ON, Reason.REFERENCE)
-        elif any(task.depends_on for task in loader.tasks.values()):
-            reasons = (Reason.DEPENDS_ON,)
-        else:
-            continue
-        for dependency in analyses.analysis(play, expanded_play.items, expanded_play.names).dependencies():
-            if dependency.reason not in reasons:
-                continue
-            # A dependency of or on an include holds for all the tasks in it.
-            for task in expanded_play.with_included(dependency.task):
-                for needed in expanded_play.with_included(dependency.needs):
-                    yield stable_address(task.address), stable_address(needed.address)
+def _carry_out(destroying: Destroying, *, auto_approve: bool) -> int:
+    """Carry out `destroying`, update the readings and the drift of its hosts, and return the exit code."""
+    if not destroying.removals:
+        return 0
+    remover, stack = destroying.remover, destroying.stack
+    with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as guard:
+        code = destroying.carry_out(guard)
+        read_after_removals(remover, stack)
+    if destroying.reverted_hosts:
+        check_drift_again(remover.project, remover.console, remover.ledger, stack, destroying.reverted_hosts)
+    return code

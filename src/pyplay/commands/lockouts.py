@@ -59,21 +59,19 @@ def _take_back(
     """Undo the run of `project` on the machines that are locked out. That is a run of its own."""
     if not guard.locked_out:
         return
-    from pyplay.commands.reverting import lock_scopes  # noqa: PLC0415  # few applies need these
-    from pyplay.commands.undo import Undoing  # noqa: PLC0415
-    from pyplay.commands.undo_choice import check_can_be_undone  # noqa: PLC0415
-    from pyplay.removal.execute.remover import Remover  # noqa: PLC0415
-    from pyplay.removal.undo.undoing import RunUndo  # noqa: PLC0415
+    from pyplay.commands.reverting import carry_out_undo  # noqa: PLC0415  # few applies need these
+    from pyplay.removal.api import open_lockout_undo  # noqa: PLC0415
 
     guard.begin_undo(plain_mode())
     name, project = project.run_id, _for_undo(project)
     console.write_note(f"Undoing run {name} on {join_names(sorted(guard.undoing))}, over the existing connection.\n")
     with Remembering() as history, closing(open_ledger(project)) as ledger:
         history.watch(project, console, "undo", ("undo", name))
-        run, changes = check_can_be_undone(ledger, name, is_last=False), RunUndo(ledger, name, ledger.changes(name))
-        remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
-        with lock_scopes(remover, changes.scopes, changes.claims_in, run.stack, "undo", takes=not is_locked) as scopes:
-            history.ended(Undoing(remover, run, run.stack, changes, scopes, playbooks=playbooks).carry_out())
+        opened = open_lockout_undo(
+            project, console, ledger, name, guard=guard, playbooks=playbooks, is_locked=is_locked
+        )
+        with opened as undoing:
+            history.ended(carry_out_undo(undoing))
 
 
 def _for_undo(project: Project) -> Project:

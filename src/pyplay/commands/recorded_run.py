@@ -15,7 +15,7 @@ from pyplay.recording.controller.opening import (
 )
 from pyplay.recording.controller.rebuilt_hosts import forget_rebuilt
 from pyplay.recording.controller.recorded_runs import Recording, join_stack
-from pyplay.removal.prune_plan import restricting_option
+from pyplay.removal.api import restricting_option
 from pyplay.run.runs import run_playbooks
 
 if TYPE_CHECKING:

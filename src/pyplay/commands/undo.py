@@ -1,84 +1,17 @@
-"""The command `pyplay undo`, which reverts the changes that the ledger has recorded for one run.
-
-It locks the hosts, has `undoing` choose the removals, *probes* them by trying them in check mode, shows them, gets
-approval, and carries them out.
-
-A *stack* is one playbook's share of the ledger, and a *scope* is the machine or server that has a resource.
-"""
+"""The command `pyplay undo`, which reverts the changes that the ledger has recorded for one run."""
 
 from __future__ import annotations
 
-import os
-from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.calls.login_guard import LoginGuard
-from pyplay.commands.drift import check_drift_again, read_after_removals
-from pyplay.commands.restarts import repeat_restarts
-from pyplay.commands.reverting import (
-    conclude,
-    confirm,
-    current_rollouts,
-    end_command,
-    lock_scopes,
-    open_command,
-    report_unsettled,
-    settle_applies,
-    unsettled,
-)
-from pyplay.commands.undo_choice import (
-    advice_to_undo_another,
-    check_can_be_undone,
-    check_own_run,
-    find_run,
-    interrupted_before,
-    unrecorded_after,
-)
-from pyplay.ledger.location import root_of
-from pyplay.ledger.moves import move_change
-from pyplay.ledger.runs import RunRecord, amend, holders_of_running, moves_since
-from pyplay.plan.model.removals import Disposition, Orphans, Removal
-from pyplay.recording.controller.debts import loaded_tasks
-from pyplay.recording.controller.opening import open_ledger
-from pyplay.recording.controller.rollouts import rollouts_of
-from pyplay.recording.controller.undone_runs import (
-    record_restored,
-    record_undone,
-    restored_task,
-    restored_tasks,
-    undone_hosts,
-)
-from pyplay.recording.worker.protection import check_removals, refuse
-from pyplay.removal.common.batches import combined, playbook_rollouts
-from pyplay.removal.common.dispositions import keep_needed
-from pyplay.removal.common.selection import PRE_POST_OPTION
-from pyplay.removal.execute.actions import with_actions
-from pyplay.removal.execute.notifying import RemovalHandlers, with_all_handlers
-from pyplay.removal.execute.probing import probe
-from pyplay.removal.execute.remover import FAILED, Remover
-from pyplay.removal.execute.rollback import Rollback
-from pyplay.removal.undo.file_restore import BLOCKED, FileRestore
-from pyplay.removal.undo.observed import OPTION, without_restored
-from pyplay.removal.undo.renames import also_claimed_at, earlier_addresses
-from pyplay.removal.undo.undoing import RunUndo, not_undone
-from pyplay.report.shown import join_names
-from pyplay.run.opening import open_quietly
-from pyplay.run.request import RunRequest
-from pyplay.run.resume.pending_handlers import task_key
+from pyplay.commands.reverting import carry_out_undo, end_command, open_command
+from pyplay.removal.api import RESTORE_FILES_OPTION, open_undo, playbooks_of_run
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Sequence
 
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.run.request import Caller
-    from pyplay.scheduler.rollout import Rollout
-    from pyplay.scheduler.run import LoadedPlaybook
-
-
-_UNTRIED = "Restoring a resource may still fail. If so, undo continues with the others."
+    from pyplay.run.request import Caller, RunRequest
 
 
 def undo(
@@ -93,306 +26,27 @@ def undo(
 ) -> int:
     """Undo the changes of the run `name`, and return the exit code. Raises AuthorError.
 
-    With `drains`, the handlers run, and so do the `pre_tasks` and `post_tasks` of rolling plays. With `files_of`,
-    only the files are restored that changed while these tasks ran.
+    `open_undo` explains the options. With `drains`, the handlers run too.
     """
     run_handlers = run_handlers or drains
     if run_handlers and not request.playbooks:
-        request = replace(request, playbooks=_playbooks_of(name, request, caller))
-    words = name, *(word for task in files_of for word in (OPTION, task))
-    opened = open_command(request, caller, "undo", *words, auto_approve=auto_approve)
-    with opened as (project, console, ledger, history):
-        run, stack = find_run(ledger, name, skips_undos=bool(files_of))
-        if name == "last":
-            check_own_run(project, ledger, run, stack)
-        playbooks = list(project.load_plays()) if run_handlers else []
-        settle_applies(project, ledger, stack, waits=not request.check)
-        # A run that has failed before its first change may still have drained a host.
-        needs_changes = name == "last" and not (drains and run.unfinished) and not files_of
-        run = check_can_be_undone(ledger, run.name, is_last=needs_changes)  # it may have ended meanwhile
-        moves = moves_since(ledger, run.name)  # it is undone under the new names
-        records = (move_change(record, moves) for record in ledger.changes(run.name))
-        if files_of:
-            changes = FileRestore(ledger, run.name, records, files_of)
-        else:
-            changes = RunUndo(ledger, run.name, without_restored(records, restored_tasks(ledger, run)))
-        guard = LoginGuard(project, console, "undo", auto_approve=auto_approve)
-        remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
-        scopes = {*changes.scopes, *ledger.scopes(stack)}
-        with (
-            guard,
-            lock_scopes(remover, scopes, changes.claims_to_lock, stack, "undo", takes=not request.check) as covered,
-        ):
-            run = check_can_be_undone(ledger, run.name, is_last=False)  # another undo may have come between
-            undoing = Undoing(remover, run, stack, changes, covered, playbooks=playbooks, drains=drains)
-            code = undoing.confirm(ask=not auto_approve)
-            if code is None:
-                code = undoing.carry_out()
-            else:
-                unsettled_code = report_unsettled(remover, stack, run.name)
-                code = code or unsettled_code
-            idle_code = undoing.report_if_idle()
-            return end_command(history, code or idle_code)
-
-
-class Undoing:
-    """The undo of `run` in the locked `scopes`. Making it probes the hosts. With `playbooks`, it runs handlers."""
-
-    def __init__(
-        self,
-        remover: Remover,
-        run: RunRecord,
-        stack: str,
-        changes: RunUndo,
-        scopes: Sequence[str],
-        *,
-        playbooks: Sequence[LoadedPlaybook],
-        drains: bool = False,
-    ) -> None:
-        self._remover, self._run, self._stack, self._changes, self._playbooks = remover, run, stack, changes, playbooks
-        request = remover.project.request
-        self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.covers(claim)]
-        self._completed = self._completed_hosts()
-        removals = _undo_removals(remover, changes, scopes, self._completed, with_data=request.with_data)
-        remover.print_line(f"Run {run.name} of {stack}, by {run.who}.")
-        removals = remover.spare_shared(removals)
-        probed = changes.completed(probe(remover, removals, diff=request.diff))
-        gone = {each.key for each in probed if each.gone}
-        put_back = with_all_handlers(each for each in removals if each.changes and each.key in gone)
-        due = {each.key: each.handlers for each in put_back}
-        probed = [replace(each, handlers=due.get(each.key, each.handlers)) for each in with_all_handlers(probed)]
-        self._removals = with_actions(probed, undoing=True)
-        self._handlers = RemovalHandlers(remover, stack, playbooks)
-        self._handlers.put_back = put_back
-        self._handlers.debts.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
-        if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
-            self._handlers.debts.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
-        self._owe_loads_to_earlier_tasks()
-        self._handlers.runs.undone = self._claims
-        pending = self._handlers.pending_for(self._claims)
-        self._pending = sorted({task.host for task in pending})
-        self._has_batches = True  # false if neither the ledger nor the playbook says which those are
-        self._rollback = Rollback(
-            remover, self._handlers, run, self._rollouts(), removals=self._removals, pending=pending, drains=drains
-        )
-        idle = self._completed.difference(self._pending)
-        actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.covers(each.claim)]
-        actions = self._rollback.without_repeated(each for each in actions if each.claim.host not in idle)
-        shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
-        self._shown = tuple(changes.with_observed_files(shown))
-
-    def _completed_hosts(self) -> set[str]:
-        """Return the hosts that an earlier undo has completed. `--with-data` may remove what that has left in place."""
-        ledger = self._remover.ledger
-        if self._changes.is_whole_run:
-            return set(() if self._remover.project.request.with_data else undone_hosts(ledger, self._run))
-        restored = restored_tasks(ledger, self._run)
-        hosts = {claim.host for claim in self._claims}
-        return hosts - {claim.host for claim in self._claims if restored_task(claim) not in restored}
-
-    def _rollouts(self) -> list[Rollout]:
-        """Return how the plays of the run went through their hosts, or would do now."""
-        remover = self._remover
-        if remover.guard and remover.guard.undoing:  # a lockout is undone at once, while the connections are open
-            return []
-        recorded = rollouts_of(remover.ledger, self._run)
-        if self._playbooks:
-            return combined(recorded, playbook_rollouts(remover.project, self._handlers.runs.plays))
-        if self._run.rollouts is not None or len({claim.host for claim in self._claims}) < 2:
-            return recorded
-        current = current_rollouts(remover.project, self._find_playbooks)
-        self._has_batches = current is not None
-        return current or []
-
-    @property
-    def _other_work(self) -> str:
-        """What there is to run even without a removal."""
-        if self._playbooks and (self._pending or self._hosts_reverted_manually()):
-            return "handlers"
-        return "pre_tasks and post_tasks" if self._rollback.drained else ""
-
-    def _hosts_reverted_manually(self) -> list[str]:
-        """Return the hosts whose handlers are notified by a change that is already reverted, and so is not listed."""
-        unlisted = {each.key for each in self._removals if each.disposition is Disposition.RELEASE}
-        return sorted({each.claim.host for each in self._handlers.put_back if each.handlers and each.key in unlisted})
-
-    def _owe_loads_to_earlier_tasks(self) -> None:
-        """See to it that a reverted change is loaded again, even if the next apply takes its task's rename back."""
-        handlers = self._handlers
-        renamed = earlier_addresses(self._run.name, self._removals, self._changes.claims_before)
-        earlier = {address: olds for address, olds in renamed.items() if task_key(address) in handlers.debts.loaded}
-        handlers.debts.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
-        handlers.put_back = [also_claimed_at(each, earlier) for each in handlers.put_back]
-        self._removals = [also_claimed_at(each, earlier) for each in self._removals]
-
-    def _cut_off_lines(self) -> Iterator[str]:
-        """Yield a line with the actions that the run may have begun without recording them, if there are any."""
-        recorded = {removal.claim.name for removal in self._shown if removal.is_action}
-        if names := [name for name in self._run.open_actions if name not in recorded]:
-            is_running = holders_of_running(self._remover.ledger, [self._run])
-            state = "is still running" if is_running else "was interrupted"
-            yield f"The run {state}. These tasks may have started, and are not undone: {join_names(names, 20)}."
-
-    def _notes(self, *, ask: bool) -> Iterator[str]:
-        yield from self._remover.notes()
-        if any(each.returns and each.changes for each in self._removals):
-            yield _UNTRIED
-        yield from interrupted_before(self._remover.ledger, self._run)
-        yield from unrecorded_after(self._remover.ledger, self._run, {claim.host for claim in self._claims})
-        yield from self._cut_off_lines()
-        yield from self._changes.notes(self._shown)
-        if completed := sorted(self._completed.intersection(claim.host for claim in self._claims)):
-            yield f"An earlier undo already rolled back {join_names(completed)}."
-        if hosts := self._hosts_reverted_manually():
-            yield f"Some changes on {join_names(hosts)} were already reverted. Their handlers are still notified."
-        if not self._has_batches:
-            yield (
-                "Warning: the run recorded no batches, and its playbook cannot be read. "
-                "All hosts will be rolled back at once."
-            )
-        yield from self._rollback.notes()
-        if self._pending:
-            when = "they run now" if self._playbooks else "they will run with --run-handlers, or in the next apply"
-            yield f"The run or an earlier undo left handlers pending on {join_names(self._pending)}; {when}."
-        elif ask and not self._playbooks and any(removal.handlers for removal in self._removals):
-            yield "To run the handlers immediately, rerun this command with --run-handlers."
-
-    def confirm(self, *, ask: bool) -> int | None:
-        """Show the undo. Return None if it is to be carried out, and otherwise the exit code."""
-        if blocking := self._changes.blocking(self._removals):
-            return confirm(self._remover, Orphans(removals=blocking, prunes=True), "undo", ask=ask, refusal=BLOCKED)
-        problems, refusal = list[str](), ""
-        if self._playbooks:
-            rehearsal = self._rollback.rehearse()
-            problems += rehearsal.lines()
-            if rehearsal.errors:
-                option = PRE_POST_OPTION if self._rollback.drained else "--run-handlers"
-                refusal = f"Nothing was undone. Correct the playbook, pass missing variables with -e, or omit {option}."
-        notes = (*self._notes(ask=ask), *problems)
-        orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
-        return confirm(self._remover, orphans, "undo", ask=ask, other_work=self._other_work, refusal=refusal)
-
-    def report_if_idle(self) -> int:
-        """If the undo has nothing that it can revert, say so and name another run. Return the exit code for that.
-
-        It is enough that the changes are gone already, as after an earlier undo, or that hosts return to service.
-        """
-        remover, run = self._remover, self._run
-        claims = list(self._changes.claims_of_changes())
-        if not claims:
-            cause = "changed no resource"
-        elif not any(map(remover.covers, claims)):
-            if remover.unknown_hosts:  # the preview has said that they are not in the inventory
-                return FAILED
-            cause = "changed no resource on the selected hosts"
-        elif self._removals and all(map(_is_left, self._removals)) and not self._completed:
-            cause = "has no change that can be reverted now"
-        else:
-            return 0
-        if self._rollback.drained and run.unfinished:
-            return 0
-        advice = advice_to_undo_another(remover.ledger, run)
-        remover.print_line(f"Nothing is reverted, because run {run.name} {cause}" + (f"; {advice}." if advice else "."))
-        return FAILED
-
-    def _find_playbooks(self) -> Sequence[str]:
-        """Return the playbooks that --run-handlers would open. Raises AuthorError."""
-        own = self._remover.project
-        return own.request.playbooks or _playbooks_of(self._run.name, own.request, own.caller)
-
-    def carry_out(self) -> int:
-        """Revert the changes, run or store their handlers, and return the exit code."""
-        remover, stack, changes = self._remover, self._stack, self._changes
-        hosts = {claim.host for claim in self._claims} - self._completed.difference(self._pending)
-        more_hosts = set(self._pending).union(*self._rollback.drained.values())
-        is_partial = not changes.is_whole_run
-        with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=more_hosts, is_partial=is_partial):
-            try:
-                self._rollback.carry_out(self._find_playbooks)
-            finally:
-                self._record_completed()
-            shown = repeat_restarts(remover, self._handlers.runs, self._shown)
-            remover.report_left(not_undone(shown))
-            if self._run.loaded is not None:
-                self._handlers.debts.end_unloaded((*remover.done, *self._handlers.put_back))
-            self._handlers.debts.report(hosts)
-        for line in self._cut_off_lines():
-            remover.print_line(line)
-        code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))
-        unsettled_code = report_unsettled(remover, stack, self._run.name)
-        claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
-        is_incomplete = is_partial or remover.code or unsettled_code or not_undone(self._removals)
-        if not is_incomplete and all(map(remover.covers, claims)):
-            record_undone(remover.ledger, stack, self._run.name)
-        read_after_removals(remover, stack)
-        if not code:
-            check_drift_again(remover.project, remover.console, remover.ledger, stack, hosts)
-        return code or unsettled_code or self._handlers.code
-
-    def _record_completed(self) -> None:
-        """Record the hosts on which no removal is left, so that a repeated undo leaves them alone."""
-        remover = self._remover
-        if remover.guard and remover.guard.undoing:  # that covers only some of a host's machines
-            return
-        left = (*remover.missed(self._removals), *not_undone(self._removals))
-        unknown = (entry.claims[0] for entry in unsettled(remover.project, remover.ledger, self._stack))
-        incomplete = {claim.host for claim in (*unknown, *(claim for removal in left for claim in removal.claims))}
-        completed = {claim.host for claim in self._claims} - incomplete - self._completed
-        if completed and not self._changes.is_whole_run:
-            record_restored(remover.ledger, self._run, (claim for claim in self._claims if claim.host in completed))
-        elif completed:
-            hosts = completed.union(undone_hosts(remover.ledger, self._run))
-            amend(remover.ledger, self._run.name, undone_hosts=sorted(hosts))
-
-
-def _is_left(removal: Removal) -> bool:
-    return removal.disposition is Disposition.KEEP and not removal.gone
-
-
-def _playbooks_of(name: str, request: RunRequest, caller: Caller) -> list[str]:
-    """Return the playbooks after which the stack of the run `name` is called. Raises AuthorError."""
-    project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that nothing is asked for twice
-    with closing(open_ledger(project)) as ledger:
-        _, stack = find_run(ledger, name)
-    paths = [root_of(project.settings, request) / part for part in stack.split("+")]
-    if not all(path.is_file() for path in paths):
-        hint = f"add the playbook's path: pyplay undo {name} PLAYBOOK, with the same options"
-        raise OptionsError.of("missing-file", f"the playbook of the stack {stack} is not known", help=hint)
-    return list(map(os.path.relpath, paths))
-
-
-def _undo_removals(
-    remover: Remover, changes: RunUndo, scopes: Iterable[str], completed: Collection[str], *, with_data: bool
-) -> list[Removal]:
-    """Return the removals that undo `changes` in `scopes`, not yet probed. Raises ProtectedError.
-
-    The hosts that an earlier undo has `completed` have none.
-    """
-    removals: list[Removal] = []
-    errors: list[Diagnostic] = []
-    for scope in scopes:
-        claims = changes.claims_in(scope)
-        if claims and all(claim.host in completed for claim in claims):
-            continue
-        entries = remover.ledger.entries(scope)
-        decided = changes.decide(scope, entries, remover.rule, with_data=with_data)
-        decided = [each for each in decided if remover.covers(each.claim) and each.claim.host not in completed]
-        removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
-        objections = list(check_removals(removed, entries, "undo"))
-        if objections and remover.guard and remover.guard.undoing:  # a refusal would cost the login
-            decided, objections = _sparing_protected(decided, entries), []
-        removals += decided
-        errors += objections
-    refuse(errors)
-    return removals
-
-
-def _sparing_protected(decided: Iterable[Removal], entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
-    """Return `decided`, changed to keep the resources that have `prevent_destroy`, and what they need."""
-    removals, spared = {removal.key: removal for removal in decided}, list["LedgerEntry"]()
-    for key, removal in removals.items():
-        if removal.disposition is Disposition.REMOVE and any(check_removals([removal], entries, "undo")):
-            removals[key] = replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")
-            spared.append(removal.entry)
-    keep_needed(removals, spared)
-    return list(removals.values())
+        request = replace(request, playbooks=playbooks_of_run(name, request, caller))
+    words = name, *(word for task in files_of for word in (RESTORE_FILES_OPTION, task))
+    with (
+        open_command(request, caller, "undo", *words, auto_approve=auto_approve) as (project, console, ledger, history),
+        open_undo(
+            project,
+            console,
+            ledger,
+            name,
+            auto_approve=auto_approve,
+            run_handlers=run_handlers,
+            drains=drains,
+            files_of=files_of,
+        ) as undoing,
+    ):
+        code = undoing.confirm(ask=not auto_approve)
+        if code is None:
+            code = carry_out_undo(undoing)
+        idle_code = undoing.report_if_idle()
+        return end_command(history, code or idle_code)

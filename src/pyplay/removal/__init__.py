@@ -8,5 +8,5 @@ on the file then ends, and without another claim the file is an orphan:
 3. `execute` tries that in check mode, for the plan. After the apply's tasks, `pruning` has it remove the file.
 4. If the user then runs `pyplay undo`, `undo` decides that the file returns, and `execute` writes it.
 
-`replacements` removes a resource so that a task can make it anew.
+`replacements` removes a resource so that a task can create it again. Other packages import only from `api`.
 """

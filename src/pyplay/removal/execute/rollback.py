@@ -10,7 +10,8 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.inventory.patterns import HostNames
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.runs import amend
 from pyplay.plan.model.removals import Disposition, by_machine
@@ -23,17 +24,21 @@ from pyplay.removal.execute.remover import FAILED
 from pyplay.report.shown import join_names
 from pyplay.run.history.queries import failed_hosts
 from pyplay.run.resume.pending_store import NOTIFY
+from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.language.playbook.model import Play
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.runs import RunRecord
     from pyplay.plan.model.removals import Removal
     from pyplay.removal.execute.notifying import FindPlaybooks, RemovalHandlers
     from pyplay.removal.execute.remover import Remover
+    from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.graph_run.targets import TaskNeeds
+    from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.rollout import Rollout
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class Rollback:
@@ -148,6 +153,22 @@ class Rollback:
         self._handlers.carry_out(self.batches, around, find_playbooks, self._removals)
         self._handlers.report_pending()
 
+    def repeat_restarts(self, shown: Sequence[Removal]) -> list[Removal]:
+        """In the undo of a lockout, repeat the tasks that have restarted a service, where the login still fails.
+
+        Return `shown` without those tasks.
+        """
+        guard, runs = self._remover.guard, self._handlers.runs
+        if not (guard and guard.undoing and guard.restarts):
+            return list(shown)
+        refusing = guard.refusing(set(guard.restarts.values()))
+        repetition = _Repetition(
+            self._remover, {task for task, machine in guard.restarts.items() if machine in refusing}
+        )
+        if refusing:
+            runs.workers().run(runs.plays, repetition.only)
+        return [each for each in shown if not (each.is_action and _task_of(each) in repetition.done)]
+
     def _while_drained(self, batch: RemovalBatch, earlier: Mapping[str, Mapping[str, str]]) -> set[str]:
         """Roll `batch` back between its `pre_tasks` and `post_tasks`, and return the hosts that have failed."""
         remover, runs, play = self._remover, self._handlers.runs, self._plays[batch.rollout.play]
@@ -179,6 +200,33 @@ class Rollback:
     def _save_unfinished(self) -> None:
         unfinished = {play: sorted(hosts) for play, hosts in self._unfinished.items() if hosts}
         amend(self._remover.ledger, self._run.name, unfinished=unfinished or None)
+
+
+def _task_of(removal: Removal) -> tuple[str, str]:
+    return removal.claim.host, stable_address(removal.claim.address)
+
+
+class _Repetition(Observer):
+    """The run that repeats the tasks that are `due`, by host and address. They still see the variables of the apply."""
+
+    def __init__(self, remover: Remover, due: Collection[tuple[str, str]]) -> None:
+        self._remover, self._due = remover, due
+        self.done: set[tuple[str, str]] = set()
+
+    def only(self, context: RunContext) -> RunContext:
+        options = replace(context.options, limit=HostNames(",".join(sorted({host for host, _ in self._due}))))
+        return replace(context, options=options, observer=self, targeted=self._leads_to_restart)
+
+    def _leads_to_restart(self, task: Task) -> bool:
+        own = stable_address(task.address)
+        return any((address + SEPARATOR).startswith(own + SEPARATOR) for _, address in self._due)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        del iterator
+        key = result.host, stable_address(task.address)
+        if key in self._due and result.changed and not result.failed:
+            self.done.add(key)
+            self._remover.print_line(f"Repeated the task '{task.titled(result.name or task.action)}' on {result.host}.")
 
 
 def _section_lines(name: str, pre: Sequence[TaskNeeds], post: Sequence[TaskNeeds]) -> Iterator[str]:

@@ -22,7 +22,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.read_log import STATE, Read
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import Play, Task, TaskKind
-from pyplay.plan.model.steps import HostPlan, Plan, Step, Verdict
+from pyplay.plan.model.steps import HostPlan, Plan, Step, TaskKeywords, Verdict
 from pyplay.removal.orphans.doubts import Doubts
 from pyplay.removal.orphans.evidence import Reason
 from pyplay.removal.orphans.loaded_tasks import INCLUDES, IncludeReader, LoadedTasks
@@ -277,7 +277,7 @@ class TasksWithDoubts:
     def _with_included(self, task: Task, doubt: str, *, has_run: bool) -> Iterator[TaskWithDoubt]:
         """Yield `task` and the tasks that it includes, all with `doubt`."""
         if task in self._loaded.handlers:
-            yield TaskWithDoubt(replace(_step_from_text(task), handler=True), doubt)
+            yield TaskWithDoubt(replace(_step_from_text(task), keywords=TaskKeywords(handler=True)), doubt)
             return
         for inner, is_unread in self._includes.with_included(task):
             skipped_include = "" if inner is task or has_run else task.address

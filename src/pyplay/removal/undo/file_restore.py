@@ -9,7 +9,7 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.plan.model.removals import Disposition, Removal
 from pyplay.recording.edit.editing import matches_pattern
 from pyplay.removal.common.order import Graph
-from pyplay.removal.undo.observed import OPTION, changed_database, file_removals
+from pyplay.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals
 from pyplay.removal.undo.undoing import RunUndo
 from pyplay.report.shown import join_names
 
@@ -99,5 +99,9 @@ def _is_named(record: ChangeRecord, patterns: Sequence[str]) -> bool:
 
 def _unknown_task_error(run: str, task: str, observed: Iterable[ChangeRecord]) -> OptionsError:
     names = [*dict.fromkeys(f"'{record.entry.claims[0].shown_name}'" for record in observed)]
-    hint = f"files changed during {join_names(names, 20)}" if names else f"name another run, or omit {OPTION}"
+    hint = (
+        f"files changed during {join_names(names, 20)}"
+        if names
+        else f"name another run, or omit {RESTORE_FILES_OPTION}"
+    )
     return OptionsError.of("no-entry", f"run {run} has no changed files for the task '{task}'", help=hint)

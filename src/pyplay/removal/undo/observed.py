@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.model import ChangeRecord, Claim, Key
 
-OPTION = "--restore-files"
+RESTORE_FILES_OPTION = "--restore-files"
 _MAX_LISTED = 20
 _RESTORABLE = (Observation.OTHER_EFFECTS, Observation.WHOLE_EFFECT)
 

@@ -35,7 +35,7 @@ from pyplay.removal.common.needs import needs_of, new_service_state
 from pyplay.removal.common.order import Graph
 from pyplay.removal.common.undo_data import undo_data_of
 from pyplay.removal.undo.former_claims import FormerClaims
-from pyplay.removal.undo.observed import OPTION, changed_database, file_removals, listing, task_of
+from pyplay.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals, listing, task_of
 from pyplay.removal.undo.trees import (
     overwritten_settings,
     with_states_before_recurse,
@@ -126,7 +126,7 @@ class RunUndo:
         """Yield how to restore the files that `shown` lists."""
         listed = (self._observed.get((each.key.scope, *task_of(each.claim))) for each in shown if each.evidence)
         if any(records and not changed_database(records) for records in listed):
-            yield f"To restore the files of one task: pyplay undo {self._run} {OPTION} 'TASK NAME'"
+            yield f"To restore the files of one task: pyplay undo {self._run} {RESTORE_FILES_OPTION} 'TASK NAME'"
 
     def _note_change(self, record: ChangeRecord) -> None:
         """Note for the rules who has changed the resource of `record`."""

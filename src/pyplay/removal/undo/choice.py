@@ -1,25 +1,30 @@
-"""Find the run that `pyplay undo` is to take back, and refuse one that it cannot."""
+"""Find the run that `pyplay undo` is to roll back, and refuse one that it cannot."""
 
 from __future__ import annotations
 
+import os
+from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.ledger.location import is_other_project
+from pyplay.ledger.location import is_other_project, root_of
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.projects import other_projects
 from pyplay.ledger.runs import RunRecord, moves_since, read_run, read_runs
-from pyplay.recording.controller.opening import project_of, stack_of
+from pyplay.recording.controller.opening import open_ledger, project_of, stack_of
 from pyplay.removal.undo.undoing import changes_among
 from pyplay.report.shown import join_names
 from pyplay.run.history.queries import later_changes
+from pyplay.run.opening import open_quietly
+from pyplay.run.request import RunRequest
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
+    from pyplay.run.request import Caller
 
 
 _LIST_HINT = "specify a run ID; `pyplay runs applied` lists them"
@@ -43,6 +48,18 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
         hint = "only `pyplay apply` records runs by default; check --workspace"
     message = f"the ledger has {'several runs' if matching else 'no run'} '{name}'"
     raise OptionsError.of("unknown-run", message, help=hint)
+
+
+def playbooks_of_run(name: str, request: RunRequest, caller: Caller) -> list[str]:
+    """Return the playbooks after which the stack of the run `name` is called. Raises AuthorError."""
+    project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that nothing is asked for twice
+    with closing(open_ledger(project)) as ledger:
+        _, stack = find_run(ledger, name)
+    paths = [root_of(project.settings, request) / part for part in stack.split("+")]
+    if not all(path.is_file() for path in paths):
+        hint = f"add the playbook's path: pyplay undo {name} PLAYBOOK, with the same options"
+        raise OptionsError.of("missing-file", f"the playbook of the stack {stack} is not known", help=hint)
+    return list(map(os.path.relpath, paths))
 
 
 def _last_run(runs: Sequence[RunRecord]) -> Sequence[RunRecord]:

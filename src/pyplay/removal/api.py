@@ -1,0 +1,22 @@
+"""The entry point of this package. Other packages in the controller import only from here.
+
+undo       `open_undo` yields an `Undoing`, which the caller has `confirm` and then `carry_out`
+destroy    `open_destroy` yields a `Destroying`, likewise
+prune      `with_removals` adds the orphans to a plan, and `prune` removes them after the tasks of its apply
+"""
+
+from pyplay.removal.destroy_operation import Destroying, open_destroy, refuse_stale
+from pyplay.removal.execute.remover import FAILED, Remover
+from pyplay.removal.orphans.trace import Trace
+from pyplay.removal.prune_plan import check_options, restricting_option, with_removals
+from pyplay.removal.pruning import TaskOutcome, name_suspects, prune
+from pyplay.removal.shared_steps import DECLINED
+from pyplay.removal.undo.choice import playbooks_of_run
+from pyplay.removal.undo.observed import RESTORE_FILES_OPTION
+from pyplay.removal.undo_operation import Undoing, open_lockout_undo, open_undo
+
+__all__ = [
+    "DECLINED", "FAILED", "RESTORE_FILES_OPTION", "Destroying", "Remover", "TaskOutcome", "Trace", "Undoing",
+    "check_options", "name_suspects", "open_destroy", "open_lockout_undo", "open_undo", "playbooks_of_run", "prune",
+    "refuse_stale", "restricting_option", "with_removals",
+]  # fmt: skip
