@@ -17,7 +17,11 @@ def causes(pyplay, *words):
     done = pyplay("plan", "site.yml", "-clocal", "--prune", "-osite.plan", *words)
     assert done.code == 0, done
     plan = read_proposal(str(pyplay.root / "site.plan"), find_key(pyplay.environ)).plan
-    return {each.key.identity.rpartition("/t/")[2]: each.cause for each in plan.orphans.removals if each.stops_managing}
+    return {
+        each.key.identity.rpartition("/t/")[2]: each.advice.cause
+        for each in plan.orphans.removals
+        if each.stops_managing
+    }
 
 
 def looped(name, loop=None, **keywords):

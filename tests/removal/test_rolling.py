@@ -506,3 +506,12 @@ def test_an_undo_starts_its_workers_once_for_all_batches(site):
     site.start(rolling(pre_tasks=[{"shell": "echo {{ lookup('pipe', 'ps -o ppid= -p $PPID') }} >>events"}]))
     site.run(*APPLY, "-e", "version=2")
     assert len({each for each in site.run(*DRAINING).split(", ") if each.isdigit()}) == 1
+
+
+def test_an_undo_reaches_a_delegate_that_is_not_in_the_inventory(site):
+    link = {"ansible_connection": "openssh", "ansible_python_interpreter": sys.executable}
+    site.pyplay.environ["ANSIBLE_SSH_EXECUTABLE"] = f"{site.root}/ssh"
+    site.pyplay.write({"ssh": dedent(SCRIPTS["ssh"]), "state/.keep": ""})
+    site.start(rolling(hosts="a,b", tasks=[CONFIGURE | {"delegate_to": "127.0.0.9", "vars": link}]))
+    site.run(*APPLY, "-e", "version=2")
+    assert site.run(*DRAINING) == "out a, restart a 12, in a, out b, restart b 11, in b"

@@ -116,7 +116,7 @@ def _probe_removals(
     probed = probe(remover, [*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
         probed = tuple(
-            removal if kind_of(removal.key.kind).is_part else replace(removal, diff=None) for removal in probed
+            removal if kind_of(removal.key.kind).is_part else removal.with_probe(diff=None) for removal in probed
         )
     probed_replaced = probed[: len(replaced)]
     probed_orphans = probed[len(replaced) :]

@@ -79,7 +79,7 @@ def prune(
     if remover.done or remover.has_run:
         remover.print_line(f"Pruned: {remover.totals}.")
     if remover.done and not (remover.guard and remover.guard.locked_out):
-        is_rolling = any(removal.rolling_play or removal.pending for removal in remover.done)
+        is_rolling = any(removal.rolling_play or removal.notifications.pending for removal in remover.done)
         command = undo_command(remover.project.request, recording.run, drains=is_rolling)
         remover.print_line(f"To undo: {command}")
     return code or remover.code

@@ -38,13 +38,15 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
     def may_go_in_batch(removal: Removal) -> bool:
         host, play = removal.claim.host, safe_plays[removal.claim.host]
         is_own = removal.key.scope in (host, CONTROLLER) and all(claim.host == host for claim in removal.claims)
-        handler_plays = {handler_play for _, handler_play, _ in removal.handlers}
+        handler_plays = {handler_play for _, handler_play, _ in removal.notifications.handlers}
         is_of_play = handler_plays == {play} if handler_plays else removal.claim.address.startswith(play + SEPARATOR)
-        must_wait = removal.key in late or removal.may_lock_out or removal.key.kind in _IN_USE_UNTIL_RESTART
+        must_wait = removal.key in late or removal.probe.may_lock_out or removal.key.kind in _IN_USE_UNTIL_RESTART
         return bool(play) and is_own and is_of_play and not (must_wait or remover.is_replicated(removal))
 
     candidates = reversible(removals, may_go_in_batch)
-    restarting = {each.claim.host for each in candidates if each.handlers or each.key.kind in _MAY_RESTART}
+    restarting = {
+        each.claim.host for each in candidates if each.notifications.handlers or each.key.kind in _MAY_RESTART
+    }
     in_batch = {each.key for each in candidates if each.claim.host in restarting}
     return [
         replace(removal, rolling_play=safe_plays[removal.claim.host])
@@ -56,8 +58,8 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
 
 def with_pending(removal: Removal, rolling_plays: Collection[str]) -> Removal:
     """Return `removal`, whose handlers stay pending if they are in one of `rolling_plays`."""
-    pending = tuple(dict.fromkeys(name for _, play, name in removal.handlers if play in rolling_plays))
-    return replace(removal, pending=pending)
+    pending = tuple(dict.fromkeys(name for _, play, name in removal.notifications.handlers if play in rolling_plays))
+    return removal.with_notifications(pending=pending)
 
 
 def _safe_play(plan: Plan, trace: Trace, host: str) -> str:
@@ -83,7 +85,7 @@ def reversible(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool
 def _unblocked(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool]) -> Iterator[Removal]:
     for group in by_machine(removal for removal in removals if removal.changes).values():
         # No undo restores a `loss` or a directory's `contents`, or rolls back the actions `before` and `after`.
-        lossy = {each.key for each in group if each.loss or each.contents or each.before or each.after}
+        lossy = {each.key for each in group if each.loss or each.probe.contents or each.before or each.after}
         excluded = lossy.union(each.key for each in group if not is_allowed(each))
         graph = Graph(group)
         for removal in group:
@@ -96,7 +98,7 @@ def rolling_notes(removals: Sequence[Removal]) -> Iterator[str]:
     """Yield the plan's notes on when the `removals` of rolling plays are made."""
     if any(removal.rolling_play for removal in removals):
         yield "In a rolling play, each host is pruned in its own batch, before its handlers and post_tasks."
-    if any(removal.pending for removal in removals):
+    if any(removal.notifications.pending for removal in removals):
         yield (
             "Some orphans of a rolling play are removed only after all plays, when their hosts are back in service. "
             "Their handlers remain pending; apply again to run them in the play's batches."

@@ -161,8 +161,11 @@ class Undoing:
         probed = changes.completed(probe(remover, removals, diff=request.diff))
         gone = {each.key for each in probed if each.gone}
         put_back = with_all_handlers(each for each in removals if each.changes and each.key in gone)
-        due = {each.key: each.handlers for each in put_back}
-        probed = [replace(each, handlers=due.get(each.key, each.handlers)) for each in with_all_handlers(probed)]
+        due = {each.key: each.notifications.handlers for each in put_back}
+        probed = [
+            each.with_notifications(handlers=due.get(each.key, each.notifications.handlers))
+            for each in with_all_handlers(probed)
+        ]
         self._removals = with_actions(probed, undoing=True)
         self._handlers = RemovalHandlers(remover, stack, playbooks)
         self._handlers.put_back = put_back
@@ -216,7 +219,13 @@ class Undoing:
     def _hosts_reverted_manually(self) -> list[str]:
         """Return the hosts whose handlers are notified by a change that is already reverted, and so is not listed."""
         unlisted = {each.key for each in self._removals if each.disposition is Disposition.RELEASE}
-        return sorted({each.claim.host for each in self._handlers.put_back if each.handlers and each.key in unlisted})
+        return sorted(
+            {
+                each.claim.host
+                for each in self._handlers.put_back
+                if each.notifications.handlers and each.key in unlisted
+            }
+        )
 
     def _owe_loads_to_earlier_tasks(self) -> None:
         """See to it that a reverted change is loaded again, even if the next apply takes its task's rename back."""
@@ -256,7 +265,7 @@ class Undoing:
         if self._pending:
             when = "they run now" if self._playbooks else "they will run with --run-handlers, or in the next apply"
             yield f"The run or an earlier undo left handlers pending on {join_names(self._pending)}; {when}."
-        elif ask and not self._playbooks and any(removal.handlers for removal in self._removals):
+        elif ask and not self._playbooks and any(removal.notifications.handlers for removal in self._removals):
             yield "To run the handlers immediately, rerun this command with --run-handlers."
 
     def confirm(self, *, ask: bool) -> int | None:

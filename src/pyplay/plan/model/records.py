@@ -16,7 +16,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.plan.model.checkout import Checkout
-from pyplay.plan.model.removals import Disposition, Orphans, Preserved, Removal
+from pyplay.plan.model.removals import Advice, Disposition, Notifications, Orphans, Preserved, ProbeFindings, Removal
 from pyplay.plan.model.replacements import Replacement, Watch
 from pyplay.plan.model.snapshot import Failure, FileStatus, LargeFile, Snapshot
 from pyplay.plan.model.steps import (
@@ -103,6 +103,7 @@ RECORDS: Mapping[str, type] = {
 }
 
 PARTS: Mapping[type, Mapping[str, type]] = {
+    Removal: {"probe": ProbeFindings, "notifications": Notifications, "advice": Advice},
     Step: {
         "keywords": TaskKeywords,
         "shown": ShownValues,

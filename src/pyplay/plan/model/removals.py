@@ -2,9 +2,8 @@
 
 Despite the name, the resource may also be restored or kept: its `Disposition` says which.
 
-The package `remove` makes and carries out these values. They are defined here because a plan stores and shows them.
-A removal is built in three stages: `Decision` has what follows from the ledger, `ProbedDecision` adds what the host has
-shown, and `Removal` adds the text. `RemovalAnswer` is the host's response, and `Orphans` holds a plan's removals.
+The package `removal` makes and carries out these values. They are defined here because a plan stores and shows them.
+`RemovalAnswer` is a host's response to a `Removal`, and `Orphans` holds a plan's removals.
 """
 
 from __future__ import annotations
@@ -58,11 +57,69 @@ NOTHING_PRESERVED = Preserved()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Decision:
+class ProbeFindings:
+    """What a host has shown when a removal was tried in check mode.
+
+    Attributes:
+        diff: With `--diff`, how the text of the resource's file changes, in the format of a result's `diff`.
+        contents: For a directory that goes with its data, what it held.
+        is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
+        runs_on: Whether the resource defines a service that keeps running without it.
+        may_lock_out: Whether pyplay's own login or its sudo may need the resource as it is.
+    """
+
+    diff: Mapping[str, Any] | None = None
+    contents: JsonObject | None = None
+    is_refused: bool = False
+    runs_on: bool = False
+    may_lock_out: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Notifications:
+    """What becomes of the names that the tasks of a removed resource notify.
+
+    Attributes:
+        handlers: For each handler that the removal notifies: the host, the play's address if it is known, and
+            the notification.
+        pending: In a prune, those notifications that stay pending, because their handlers are in a rolling play.
+        unnotified: The notifications that the removal does not send.
+    """
+
+    handlers: tuple[tuple[str, str, str], ...] = ()
+    pending: tuple[str, ...] = ()
+    unnotified: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Advice:
+    """What a preview tells the user about a removal, besides its reason.
+
+    Attributes:
+        evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
+        cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
+        command: For a resource that a prune keeps, the command line with which the user can remove it.
+        removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
+    """
+
+    evidence: str = ""
+    cause: str = ""
+    command: str = ""
+    removable_with: tuple[str, ...] | None = None
+
+
+_NO_FINDINGS, _NO_NOTIFICATIONS, _NO_ADVICE = ProbeFindings(), Notifications(), Advice()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Removal:
     """What is to happen to the resource of `entry`, now that `claims` have ended.
 
     Attributes:
         disposition: What happens to the resource. Plan files and JSON output call it `fate`.
+        reason: Why the resource has this disposition, or what remains of it.
+        gone: Whether the host has nothing left to revert.
+        loss: What the removal destroys, so that no undo brings it back.
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
         kept: The digests under which the ledger stores the undo data, oldest first.
@@ -78,15 +135,15 @@ class Decision:
         revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
-        handlers: For each handler that the removal notifies: the host, the play's address if it is known, and
-            the notification.
-        pending: In a prune, those notifications that stay pending, because their handlers are in a rolling play.
         rolling_play: In a prune, the address of the rolling play that makes the removal in its host's batch, if any.
     """
 
     entry: LedgerEntry
     claims: tuple[Claim, ...]
     disposition: Disposition
+    reason: str = ""
+    gone: bool = False
+    loss: str = ""
     rule: UndoRule = field(default_factory=UndoRule)
     former: Attributes | None = None
     kept: tuple[str, ...] = ()
@@ -100,9 +157,10 @@ class Decision:
     revoked: tuple[str, ...] = ()
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
-    handlers: tuple[tuple[str, str, str], ...] = ()
-    pending: tuple[str, ...] = ()
     rolling_play: str = ""
+    probe: ProbeFindings = _NO_FINDINGS
+    notifications: Notifications = _NO_NOTIFICATIONS
+    advice: Advice = _NO_ADVICE
 
     @property
     def key(self) -> Key:
@@ -149,49 +207,17 @@ class Decision:
         """Whether it stands for a task that no undo can take back, and not for a resource."""
         return self.key.kind == ACTION
 
+    def with_probe(self, **changes: Any) -> Removal:
+        """Return this removal with `changes` to its `probe`."""
+        return replace(self, probe=replace(self.probe, **changes))
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ProbedDecision(Decision):
-    """A decision with what its host has shown in check mode.
+    def with_notifications(self, **changes: Any) -> Removal:
+        """Return this removal with `changes` to its `notifications`."""
+        return replace(self, notifications=replace(self.notifications, **changes))
 
-    Attributes:
-        gone: Whether the host has nothing left to revert.
-        diff: With `--diff`, how the text of its file changes, in the format of a result's `diff`.
-        contents: For a directory that goes with its data, what it held.
-        loss: What the removal destroys, so that no undo brings it back.
-        is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
-        runs_on: Whether the resource defines a service that keeps running without it.
-        may_lock_out: Whether pyplay's own login or its sudo may need the resource as it is.
-    """
-
-    gone: bool = False
-    diff: Mapping[str, Any] | None = None
-    contents: JsonObject | None = None
-    loss: str = ""
-    is_refused: bool = False
-    runs_on: bool = False
-    may_lock_out: bool = False
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Removal(ProbedDecision):
-    """A decision with what is printed about it.
-
-    Attributes:
-        reason: Why the resource has this disposition, or what remains of it.
-        evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
-        cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
-        unnotified: The notifications of the resource's tasks that the removal does not send.
-        command: For a resource that a prune keeps, the command line with which the user can remove it.
-        removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
-    """
-
-    reason: str = ""
-    evidence: str = ""
-    cause: str = ""
-    unnotified: tuple[str, ...] = ()
-    command: str = ""
-    removable_with: tuple[str, ...] | None = None
+    def with_advice(self, **changes: Any) -> Removal:
+        """Return this removal with `changes` to its `advice`."""
+        return replace(self, advice=replace(self.advice, **changes))
 
 
 def _grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
@@ -274,13 +300,13 @@ class RemovalAnswer:
         edited: `(path, digest before, digest after)` if a file was edited, and otherwise empty.
         complaints: The errors of the destroy actions that failed, and the warnings about a restored user.
         halts: Whether the last of these errors stops all further work on the host.
-        diff: See `Removal`.
-        contents: See `Removal`.
+        diff: See `ProbeFindings`.
+        contents: See `ProbeFindings`.
         loss: See `Removal`.
         obstacle: Why the resource is left, if that can be overcome.
         units: The services that go with a package, or the running ones that go with a unit file.
         dangles: Whether a working path becomes a link to something that the host does not have now.
-        may_lock_out: See `Removal`.
+        may_lock_out: See `ProbeFindings`.
     """
 
     status: Status

@@ -44,11 +44,11 @@ def orphans_document(
         item = removal_document(removal, hide)
         if orphans.defers_handlers and "handlers" in item:
             item["handlers_pending"] = item.pop("handlers")
-        if removal.diff:
+        if removal.probe.diff:
             # The lines around a part of a file may be another task's secret.
             context = {} if removal.key.kind == "path" else {"context": 0}
-            item["diff"] = diff_text(hide(dict(removal.diff)), **context)
-            if not (shows_private or removal.diff.get(IS_PUBLIC)):
+            item["diff"] = diff_text(hide(dict(removal.probe.diff)), **context)
+            if not (shows_private or removal.probe.diff.get(IS_PUBLIC)):
                 item["diff"] = counted(item["diff"])
         items_by_scope[removal.key.scope].append(item)
         removals_by_scope[removal.key.scope].append(removal)
@@ -85,12 +85,12 @@ def owed_document(debts: Mapping[str, Sequence[Debt]]) -> list[dict[str, Any]]:
 
 def _commands(orphans: Orphans, removal: Removal, scopes: Iterable[str]) -> dict[str, str]:
     """Return the commands that remove and forget the resource of `removal` in `scopes`, if it stays or fails."""
-    if not removal.remains and not removal.is_refused:
+    if not removal.remains and not removal.probe.is_refused:
         return {}
     keys = [shlex.quote(str(removal.entry.shown._replace(scope=scope))) for scope in scopes]
     commands = {"forget_command": " ".join((orphans.forget_command, *keys))}
-    if removal.remains and removal.removable_with is not None:
-        words = [orphans.destroy_command, *removal.removable_with]
+    if removal.remains and removal.advice.removable_with is not None:
+        words = [orphans.destroy_command, *removal.advice.removable_with]
         for key in keys:
             words += ["--only", key]
         commands["command"] = " ".join(words)
@@ -124,31 +124,31 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
     }
     if entry.label != entry.shown.identity:
         document["label"] = hide(entry.label)
-    if removal.evidence:  # for a resource that stays, it may quote the name of the task
-        document["evidence"] = _HIDDEN if claim.secret and not removal.changes else hide(removal.evidence)
-    if removal.cause and removal.stops_managing and not removal.gone:
-        document["cause"] = hide(removal.cause)
+    if removal.advice.evidence:  # for a resource that stays, it may quote the name of the task
+        document["evidence"] = _HIDDEN if claim.secret and not removal.changes else hide(removal.advice.evidence)
+    if removal.advice.cause and removal.stops_managing and not removal.gone:
+        document["cause"] = hide(removal.advice.cause)
     if removal.remains and removal.disposition is Disposition.FORGET:
         document["remains"] = True
     if removal.loss and removal.changes:
         document["loss"] = hide(removal.loss)
-    if removal.contents and removal.changes:
+    if removal.probe.contents and removal.changes:
         document["with_contents"] = True
-    if removal.may_lock_out and removal.changes:
+    if removal.probe.may_lock_out and removal.changes:
         document["may_lock_out"] = True
     if is_absent:
         document["returns"] = True
-    if removal.command:
-        document["command"] = hide(removal.command)
-    notified = list(dict.fromkeys(name for _host, _play, name in removal.handlers))
-    if running := [name for name in notified if name not in removal.pending]:
+    if removal.advice.command:
+        document["command"] = hide(removal.advice.command)
+    notified = list(dict.fromkeys(name for _host, _play, name in removal.notifications.handlers))
+    if running := [name for name in notified if name not in removal.notifications.pending]:
         document["handlers"] = hide(running)
-    if removal.pending:
-        document["handlers_pending"] = hide(list(removal.pending))
+    if removal.notifications.pending:
+        document["handlers_pending"] = hide(list(removal.notifications.pending))
     if removal.rolling_play:
         document["in_batch"] = True
-    if removal.unnotified:
-        document["handlers_not_run"] = hide(list(removal.unnotified))
+    if removal.notifications.unnotified:
+        document["handlers_not_run"] = hide(list(removal.notifications.unnotified))
     return document
 
 

@@ -60,7 +60,7 @@ class RemovalBatch:
     @property
     def names(self) -> set[str]:
         """The hosts and machines that the batch may need to reach."""
-        notified = (host for removal in self.removals for host, _, _ in removal.handlers)
+        notified = (host for removal in self.removals for host, _, _ in removal.notifications.handlers)
         return {*self.hosts, *notified, *(removal.machine for removal in self.removals if removal.changes)}
 
     def without(self, hosts: Collection[str]) -> RemovalBatch:
@@ -98,7 +98,7 @@ class Schedule:
 
     def _task_of(self, removal: Removal) -> HostTask:
         """Return the task of `removal`. If its play has been renamed, the play of a handler stands for it."""
-        addresses = (removal.claim.address, *(play for _, play, _ in removal.handlers))
+        addresses = (removal.claim.address, *(play for _, play, _ in removal.notifications.handlers))
         known = (address for address in addresses if self.rollout_at(address).play)
         return HostTask(removal.claim.host, next(known, removal.claim.address))
 
@@ -168,7 +168,7 @@ class Schedule:
 
 
 def _affects_host(removal: Removal) -> bool:
-    return removal.changes or bool(removal.handlers) or removal.disposition is Disposition.FAIL
+    return removal.changes or bool(removal.notifications.handlers) or removal.disposition is Disposition.FAIL
 
 
 def _delays(removals: Sequence[Removal], places: Mapping[Key, _Place]) -> Iterator[tuple[Key, _Place]]:

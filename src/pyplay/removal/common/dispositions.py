@@ -83,8 +83,8 @@ def left_in_place(removal: Removal, reason: str, removable_with: tuple[str, ...]
     """
     is_side_effect = removal.is_implied and removal.entry.ownership is not Ownership.OWNED
     remains = not (removal.has_destroy_false or is_side_effect)
-    return replace(
-        removal, disposition=Disposition.FORGET, reason=reason, remains=remains, removable_with=removable_with
+    return replace(removal, disposition=Disposition.FORGET, reason=reason, remains=remains).with_advice(
+        removable_with=removable_with
     )
 
 

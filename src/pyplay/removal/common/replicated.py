@@ -53,8 +53,8 @@ class Replicas:
         kept: list[LedgerEntry] = []
         for removal in self._removals:
             if removal.key in replicated and (reason := self.reason(removal)):
-                by_key[removal.key] = replace(
-                    removal, disposition=Disposition.KEEP, reason=reason, command=command(removal.entry)
+                by_key[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason).with_advice(
+                    command=command(removal.entry)
                 )
                 kept.append(removal.entry)
         keep_needed(by_key, kept)

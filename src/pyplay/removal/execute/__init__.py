@@ -10,6 +10,6 @@ Suppose that a site's file is removed from `/etc/nginx/conf.d`:
 5. `outcomes` and `history_steps` record the result.
 6. `notifying` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
 
-`in_batches` repeats steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an undo, `dry_run`
-first checks that those can run, and `rollback` adds the `pre_tasks` and `post_tasks` of a rolling play.
+`in_batches` has the scheduler repeat steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an
+undo, `dry_run` first checks that those can run, and `rollback` adds the `pre_tasks` and `post_tasks` of a rolling play.
 """

@@ -113,6 +113,6 @@ class RemovalDebts:
             for claim in removal.claims:
                 if self.loaded and task_key(claim.address) in self.loaded and claim.claimant not in already_loaded:
                     yield claim.host, load_debt(claim.address, claim.item, claim.shown_name)
-            if removal.runs_on and not removal.entry.is_hidden:  # it leaves a service running
+            if removal.probe.runs_on and not removal.entry.is_hidden:  # it leaves a service running
                 unit = posixpath.basename(removal.key.identity)
                 yield removal.claim.host, Debt(Owing.UNIT, f"{removal.machine} {unit}", unit)

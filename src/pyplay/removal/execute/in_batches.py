@@ -28,6 +28,7 @@ from pyplay.tasks.contract.exit_codes import INTERRUPTED
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Sequence
 
+    from pyplay.base.diagnostics.errors import AuthorError
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
     from pyplay.language.playbook.model import Play
@@ -152,8 +153,16 @@ class _RemovalPlays(Observer):
     def adapt(self, context: RunContext) -> RunContext:
         """Return the context for `plays`. The options that select hosts and tasks have been applied already."""
         options = replace(context.options, limit=None, start_at_task=None)
-        guard, session = self._workers.guard, self._workers.session
-        return replace(context, options=options, observer=self, may_leave=lambda _hosts: guard.end_batch(session))
+        return replace(context, options=options, observer=self, may_leave=self._may_leave)
+
+    def _may_leave(self, _hosts: Collection[str]) -> bool:
+        """Test the logins before the next batch. Removals may change other machines than those of their hosts."""
+        return self._workers.guard.end_batch(self._workers.session)
+
+    def defers_play(self, play: Play, error: AuthorError) -> bool:
+        """Raise `error` as it is. The scheduler would give it the location of `play`, which is in no file."""
+        del play
+        raise error
 
     def host_order(self, play: Play, hosts: list[str]) -> list[str]:
         del hosts

@@ -88,7 +88,7 @@ def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
 
     A handler such as postmap must find its file empty, or the removed lines stay in force.
     """
-    notifying_tasks = {_task_of(removal.claim) for removal in removals if removal.handlers}
+    notifying_tasks = {_task_of(removal.claim) for removal in removals if removal.notifications.handlers}
     emptied = [each for each in removals if _is_emptied(each, each.claim) and _task_of(each.claim) in notifying_tasks]
     if not emptied:
         return set()
@@ -104,7 +104,7 @@ def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
     named: list[Removal] = []
     for removal in removals:
         names = tuple(dict.fromkeys(name for claim in _notifying_claims(removal) for name in claim.notify))
-        named.append(replace(removal, unnotified=names) if names else removal)
+        named.append(removal.with_notifications(unnotified=names) if names else removal)
     return named
 
 
@@ -131,10 +131,10 @@ def with_handlers(
                 if play:
                     handlers[claim.host, play, name] = None
         notified = {name for _, _, name in handlers}
-        unnotified = tuple(name for name in removal.unnotified if name not in notified)
-        return replace(removal, handlers=tuple(handlers), unnotified=unnotified)
+        unnotified = tuple(name for name in removal.notifications.unnotified if name not in notified)
+        return removal.with_notifications(handlers=tuple(handlers), unnotified=unnotified)
 
-    return [resolved(removal) if removal.unnotified else removal for removal in naming_handlers(removals)]
+    return [resolved(removal) if removal.notifications.unnotified else removal for removal in naming_handlers(removals)]
 
 
 def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
@@ -142,13 +142,13 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     result: list[Removal] = []
     for removal in removals:
         handlers = tuple((claim.host, "", name) for claim in _notifying_claims(removal) for name in claim.notify)
-        result.append(replace(removal, handlers=handlers))
+        result.append(removal.with_notifications(handlers=handlers))
     return result
 
 
 def unless_warned(removals: Sequence[Removal]) -> list[Removal]:
     """Return the `removals` of a whole destroy with their handlers, but none of a machine with a lockout warning."""
-    warned_of = {removal.machine for removal in removals if removal.may_lock_out}
+    warned_of = {removal.machine for removal in removals if removal.probe.may_lock_out}
     return with_all_handlers(removal for removal in removals if removal.machine not in warned_of)
 
 
@@ -283,7 +283,9 @@ class RemovalHandlers:
         # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
         if not (guard and guard.opens_connections):
             return []
-        return [each for each in removals if each.handlers and each.machine == each.claim.host in known_hosts]
+        return [
+            each for each in removals if each.notifications.handlers and each.machine == each.claim.host in known_hosts
+        ]
 
     def _log_in_ahead(self, removals: Sequence[Removal]) -> None:
         """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
@@ -292,7 +294,7 @@ class RemovalHandlers:
             own_plays = (play for play in plays if removal.claim.address.startswith(play.address + SEPARATOR))
             hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
         if hosts_by_play:
-            kept = {removal.machine for removal in removals if removal.may_lock_out}
+            kept = {removal.machine for removal in removals if removal.probe.may_lock_out}
             self.runs.workers().session.log_in(hosts_by_play, kept, plain_mode())
 
     def _save(self, pending: ByHost) -> None:
@@ -320,9 +322,9 @@ class RemovalHandlers:
         if self._is_deferring:
             deferred.update((host, set(handlers)) for host, handlers in due.items())
         for removal in removals:
-            for host, _play, name in removal.handlers:
+            for host, _play, name in removal.notifications.handlers:
                 # A host with `earlier` handlers has failed in them, and so has not returned to service.
-                if name in removal.pending and host in due and host not in earlier:
+                if name in removal.notifications.pending and host in due and host not in earlier:
                     deferred[host].add(NOTIFY + name)
         deferred.update((host, set(due[host])) for host in self._remover.unreachable.intersection(due))
         guard = self._remover.guard
@@ -356,7 +358,7 @@ class RemovalHandlers:
     ) -> set[str]:
         """Run the plays that have the handlers of `removals` on `hosts`, and return the hosts that have failed."""
         runs = self.runs
-        addresses = {play for removal in removals for _, play, _ in removal.handlers}
+        addresses = {play for removal in removals for _, play, _ in removal.notifications.handlers}
         needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
         plays = [play for play in runs.plays if needs_all_plays or play.address in addresses]
         try:
@@ -397,7 +399,7 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
         yield removal.claim.host, removal.key.identity.partition(":")[0]
         unit = posixpath.basename(removal.key.identity)
         # A unit file also stands for its service, if that is left running (`runs_on`) or is stopped by a removal.
-        if removal.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
+        if removal.probe.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
             yield removal.claim.host, unit
 
 
@@ -411,7 +413,7 @@ def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -
     removed: defaultdict[str, list[str]] = defaultdict(list)
     removals = sorted(removals, key=lambda removal: removal.is_implied)
     for removal in removals:
-        for host, play, name in removal.handlers:
+        for host, play, name in removal.notifications.handlers:
             address = next(claim.address for claim in removal.claims if claim.host == host and name in claim.notify)
             is_rolling = rollout.is_rolling and (play == rollout.play or address.startswith(rollout.play + SEPARATOR))
             pending[host][NOTIFY + name] = in_play(task_key(address), rollout.play) if is_rolling else task_key(address)

@@ -56,14 +56,8 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     needs it. Otherwise it is left on the host without a task. If the trial has had an error, the removal fails.
     """
     if outcome.status is Status.DONE:
-        return replace(
-            removal,
-            reason=outcome.reason,
-            diff=outcome.diff,
-            contents=outcome.contents,
-            loss=outcome.loss,
-            may_lock_out=outcome.may_lock_out,
-        )
+        removal = removal.with_probe(diff=outcome.diff, contents=outcome.contents, may_lock_out=outcome.may_lock_out)
+        return replace(removal, reason=outcome.reason, loss=outcome.loss)
     if outcome.status is Status.GONE:
         reason = "it no longer exists" if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
         return replace(removal, disposition=Disposition.FORGET, reason=reason, gone=True)
@@ -75,9 +69,8 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
             return keep_for(removal, key.id, "", outcome.reason)
     if outcome.status is Status.LEFT:
         return left_in_place(removal, outcome.reason, _options_against(outcome, removal))
-    return replace(
-        removal, disposition=Disposition.FAIL, reason=outcome.reason, is_refused=outcome.obstacle is Obstacle.REFUSED
-    )
+    failed = replace(removal, disposition=Disposition.FAIL, reason=outcome.reason)
+    return failed.with_probe(is_refused=outcome.obstacle is Obstacle.REFUSED)
 
 
 def _options_against(outcome: RemovalAnswer, removal: Removal) -> tuple[str, ...] | None:

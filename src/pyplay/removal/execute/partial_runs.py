@@ -40,6 +40,7 @@ if TYPE_CHECKING:
     from pyplay.removal.execute.remover import Remover
     from pyplay.run.project import Project
     from pyplay.run.resume.pending_store import StoredHandlers
+    from pyplay.run.runs import Observing
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.graph_run.targets import Preparation
     from pyplay.scheduler.iterator import PlayIterator
@@ -117,7 +118,7 @@ class PartialRuns(Observer):
         Raises AuthorError.
         """
         workers = self.workers()
-        observing = self._recording.recorder.observing if self._recording else nullcontext
+        observing: Observing = self._recording.recorder.observing if self._recording else nullcontext
         with observing(OnHosts(observer, hosts)) as observed:
             context = replace(workers.context, observer=observed, targeted=selects)
             context = workers.guard.watching(context, workers.session)

@@ -61,7 +61,7 @@ def _with_services(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAn
     without_server = {each.machine for each in removals if each.changes and each.key.kind == "service"}
     without_server.update(scope for scope, _, _ in losing_unit)
     return [
-        replace(each, removable_with=None) if each.machine in without_server and may_need_server(each) else each
+        each.with_advice(removable_with=None) if each.machine in without_server and may_need_server(each) else each
         for each in removals
     ]
 
@@ -79,14 +79,14 @@ def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, R
                 f"the link's previous target{name} is missing; "
                 "restore the target, or use `destroy --force --only` on the link"
             )
-            yield replace(removal, disposition=Disposition.FAIL, reason=reason, diff=None)
+            yield replace(removal, disposition=Disposition.FAIL, reason=reason).with_probe(diff=None)
         else:
             yield removal
 
 
 def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
     """Yield `removals` so that nothing counts as left in place in a directory that goes with its data."""
-    cleared = {removal.key for removal in removals if removal.changes and removal.contents}
+    cleared = {removal.key for removal in removals if removal.changes and removal.probe.contents}
     for removal in removals:
         above = needs_of(removal.key.id, ()) if cleared and removal.remains else ()
         goes = any(Key(removal.key.scope, *directory) in cleared for directory in above)
@@ -112,8 +112,7 @@ def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopp
     if not running:
         return removal
     return replace(
-        removal,
-        runs_on=True,
+        removal.with_probe(runs_on=True),
         reason=f"the service keeps running without its unit file; stop it with `systemctl stop {running}`",
     )
 
@@ -128,7 +127,7 @@ def _stopped(service: Removal) -> Removal:
 
 def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
     """Return `removal` with what may be shown of its diff. Only the text of a task without secrets is safe."""
-    if not removal.diff:
+    if not removal.probe.diff:
         return removal
     files = remover.project.secret_files
     file = removal.key.id.file
@@ -138,7 +137,7 @@ def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
         arguments = remover.ledger.arguments(removal.claim.arguments)
     else:
         files.add([file])
-    return replace(removal, diff=files.shown(removal.diff, Writer(arguments=arguments), [file]))
+    return removal.with_probe(diff=files.shown(removal.probe.diff, Writer(arguments=arguments), [file]))
 
 
 def _staying_dependents(

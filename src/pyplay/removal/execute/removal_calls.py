@@ -114,7 +114,7 @@ class RemovalCall:
 
     async def __call__(self, connect: DirectAccess) -> list[RemovalAnswer]:
         """Return the outcomes in order. There are fewer than removals if the machine had to stop."""
-        if any(removal.may_lock_out for removal in self._removals):
+        if any(removal.probe.may_lock_out for removal in self._removals):
             await self._log_in_ahead(connect)
         outcomes = await self._attempt(connect, self._removals)
         if self._check:

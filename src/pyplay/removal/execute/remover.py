@@ -17,7 +17,6 @@ from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
@@ -242,7 +241,8 @@ class Remover:
         replicas = Replicas(self.ledger, removals, plan, outside_limit)
         if self.project.request.only:  # the preview still warns
             return [
-                replace(each, evidence=replicas.reason(each)) if each.key in replicated else each for each in removals
+                each.with_advice(evidence=replicas.reason(each)) if each.key in replicated else each
+                for each in removals
             ]
         return replicas.keeping(replicated, lambda entry: removal_command(self.project.request, [entry]))
 

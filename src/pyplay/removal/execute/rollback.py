@@ -108,7 +108,7 @@ class Rollback:
             if task in self._pending:
                 due[task.host].update(self._pending[task])
         for removal in (removal for batch in self.batches for removal in batch.removals):
-            for host, _play, name in removal.handlers:
+            for host, _play, name in removal.notifications.handlers:
                 due[host].add(NOTIFY + name)
         return due
 
@@ -246,7 +246,7 @@ def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Remo
     section = Section(play.post_tasks)
 
     def is_late(removal: Removal) -> bool:
-        return not removal.handlers and any(claim.address in section for claim in removal.entry.claims)
+        return not removal.notifications.handlers and any(claim.address in section for claim in removal.entry.claims)
 
     late: list[Removal] = []
     for group in by_machine(removal for removal in removals if removal.changes).values():
@@ -254,6 +254,8 @@ def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Remo
         for removal in filter(is_late, group):
             graph.hold_up(removal)
         late += (
-            removal for removal in group if is_late(removal) or (graph.waits_for(removal) and not removal.handlers)
+            removal
+            for removal in group
+            if is_late(removal) or (graph.waits_for(removal) and not removal.notifications.handlers)
         )
     return late

@@ -59,7 +59,8 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "with_data": removal.with_data and (is_home or removal.force or kind == "package"),
         "force": removal.force,
         "returns": removal.returns,
-        "inventory": removal.contents,  # what a directory held when the user saw the removal; it stays if it has more
+        # What a directory held when the user saw the removal. It stays if it has more.
+        "inventory": removal.probe.contents,
         "applied": applied,
         "former": former,
         "kept": undo_data,

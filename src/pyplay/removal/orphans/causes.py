@@ -12,7 +12,6 @@ import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.model import TaskKind
@@ -72,12 +71,12 @@ class Causes:
             new = [resource for resource in came_along[source] if resource not in causes]
             causes |= dict.fromkeys(new, causes[source])
             waiting += new
-        return [replace(removal, cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
+        return [removal.with_advice(cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
 
     def _with_corrected_evidence(self, removal: Removal, scope: ScopeClaims) -> Removal:
         """Return `removal` so that it does not call a task gone which only has a new address."""
-        if removal.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
-            return replace(removal, evidence=str(Reason.NOT_ASKED_FOR))
+        if removal.advice.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
+            return removal.with_advice(evidence=str(Reason.NOT_ASKED_FOR))
         return removal
 
     def _of_claim(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:

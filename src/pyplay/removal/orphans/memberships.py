@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Ownership
-from pyplay.plan.model.removals import Disposition, Removal
+from pyplay.plan.model.removals import Advice, Disposition, Removal
 from pyplay.plan.model.reports import reports_of
 from pyplay.removal.orphans.evidence import Reason
 
@@ -71,15 +71,14 @@ def _revocation(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) -> Rem
     ruling = scope.ruling(entry, claim)
     # A rule's `roll_back` options, which are for `pyplay undo`, would be used instead of the groups in `former`.
     rule = replace(remover.rule(entry, claim), roll_back={})
+    why = ruling.reason if ruling else Reason.NOT_ASKED_FOR
     return Removal(
         entry=entry,
         claims=(claim,),
         disposition=Disposition.RESTORE,
         rule=rule,
         former={**entry.attributes, "groups": sorted(groups_of(entry.attributes) - granted)},
-        evidence=(
-            f"will be removed from {', '.join(sorted(granted))}; {ruling.reason if ruling else Reason.NOT_ASKED_FOR}"
-        ),
+        advice=Advice(evidence=f"will be removed from {', '.join(sorted(granted))}; {why}"),
         revoked=tuple(sorted(granted)),
     )
 

@@ -11,13 +11,12 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Ownership
 from pyplay.ledger.prefetch import each_scope
 from pyplay.plan.model.basis import hosts_by_scope, planned_hosts
-from pyplay.plan.model.removals import Disposition, Orphans, Removal
+from pyplay.plan.model.removals import Advice, Disposition, Orphans, Removal
 from pyplay.plan.model.steps import Verdict
 from pyplay.recording.git import git_of
 from pyplay.removal.common.batches import Schedule, playbook_rollouts
@@ -158,15 +157,15 @@ def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Rem
     for kept, entries in zip(listed, entries_by_command, strict=True):
         rule = remover.rule(kept.entry, kept.claim)
         can_revert = rule.remove if kept.entry.ownership is Ownership.OWNED else rule.restore
-        yield replace(kept, command=removal_command(remover.project.request, entries)) if can_revert else kept
+        yield kept.with_advice(command=removal_command(remover.project.request, entries)) if can_revert else kept
 
 
 def _explained(project: Project, in_scope: ScopeClaims, removal: Removal) -> Removal:
     """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
     if removal.disposition is Disposition.KEEP and removal.new_claim is None and removal.key.id in in_scope.wanted.used:
-        removal = replace(removal, command=removal_command(project.request, [removal.entry]))
+        removal = removal.with_advice(command=removal_command(project.request, [removal.entry]))
     ruling = in_scope.ruling(removal.entry, removal.claim)
-    return replace(removal, evidence=str(ruling.reason) if ruling else "")
+    return removal.with_advice(evidence=str(ruling.reason) if ruling else "")
 
 
 def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
@@ -177,7 +176,12 @@ def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> It
         judged = ((claim, in_scope.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
         for claim, ruling in judged:
             if ruling is not None and not ruling.has_ended:
-                yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=str(ruling.reason))
+                yield Removal(
+                    entry=entry,
+                    claims=(claim,),
+                    disposition=Disposition.KEEP,
+                    advice=Advice(evidence=str(ruling.reason)),
+                )
                 break
 
 

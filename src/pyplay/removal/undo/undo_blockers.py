@@ -103,7 +103,7 @@ def kept_by(rules: Sequence[Rule], removals: Mapping[Key, Removal], run: RunFact
                 continue
             reason = rule(removal, undo)
             if reason is not None:
-                kept[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
+                kept[key] = replace(removal, disposition=Disposition.KEEP, reason=reason).with_probe(diff=None)
     return kept
 
 

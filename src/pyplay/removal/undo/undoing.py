@@ -115,7 +115,7 @@ class RunUndo:
         for removal in removals:
             is_left = removal.disposition is Disposition.KEEP and removal.key not in self._restored_files
             records = unlisted.pop((removal.key.scope, *task_of(removal.claim)), None) if is_left else None
-            yield replace(removal, evidence=listing(records)) if records else removal
+            yield removal.with_advice(evidence=listing(records)) if records else removal
 
     def blocking(self, removals: Iterable[Removal]) -> tuple[Removal, ...]:
         """Return those of `removals` because of which none may be carried out."""
@@ -124,7 +124,7 @@ class RunUndo:
 
     def notes(self, shown: Sequence[Removal]) -> Iterator[str]:
         """Yield how to restore the files that `shown` lists."""
-        listed = (self._observed.get((each.key.scope, *task_of(each.claim))) for each in shown if each.evidence)
+        listed = (self._observed.get((each.key.scope, *task_of(each.claim))) for each in shown if each.advice.evidence)
         if any(records and not changed_database(records) for records in listed):
             yield f"To restore the files of one task: pyplay undo {self._run} {RESTORE_FILES_OPTION} 'TASK NAME'"
 
@@ -474,4 +474,4 @@ def _restores(removal: Removal) -> bool:
 
 def _stays_in_effect(removal: Removal) -> bool:
     """Whether the reason of `removal` says that its file goes, but not the service or kernel value that came of it."""
-    return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and not removal.contents
+    return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and not removal.probe.contents

@@ -89,7 +89,7 @@ class BatchPrune(ForwardingObserver):
         for host, handlers in pending_of(removals, batch.rollout, {}).items():
             progress.add_removed(host, handlers, (name for own_host, name in changed if own_host == host))
         progress.write()
-        for host, _play, name in (handler for removal in removals for handler in removal.handlers):
+        for host, _play, name in (handler for removal in removals for handler in removal.notifications.handlers):
             self._applier.expect_handlers(host, batch.handlers.find(name))
 
         done_before = len(remover.done)
