@@ -515,3 +515,11 @@ def test_an_undo_reaches_a_delegate_that_is_not_in_the_inventory(site):
     site.start(rolling(hosts="a,b", tasks=[CONFIGURE | {"delegate_to": "127.0.0.9", "vars": link}]))
     site.run(*APPLY, "-e", "version=2")
     assert site.run(*DRAINING) == "out a, restart a 12, in a, out b, restart b 11, in b"
+
+
+def test_the_handlers_of_a_prune_after_the_plays_see_the_variables_of_the_apply(site):
+    tasks, handlers = [ASK, NOTE, CONFIGURE], [{"name": "Restart", "shell": "echo {{ major }} >>events"}]
+    keywords = {"hosts": "a", "serial": None, "pre_tasks": None, "post_tasks": None, "handlers": handlers}
+    site.start(rolling(tasks=tasks, **keywords))
+    site.write(without_extra(tasks=tasks, **keywords))
+    assert site.run(*APPLY, "--prune") == "2"

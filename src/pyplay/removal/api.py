@@ -2,14 +2,16 @@
 
 undo       `open_undo` yields an `Undoing`, which the caller has `confirm` and then `carry_out`
 destroy    `open_destroy` yields a `Destroying`, likewise
-prune      `with_removals` adds the orphans to a plan, and `prune` removes them after the tasks of its apply
+prune      `with_removals` adds the orphans to a plan, and `prune` removes them after the tasks of its apply;
+               a rolling play calls `prune_batch` before its handlers
 """
 
 from pyplay.removal.destroy_operation import Destroying, open_destroy, refuse_stale
+from pyplay.removal.execute.notifying import needs_removed
 from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.orphans.trace import Trace
 from pyplay.removal.prune_plan import check_options, restricting_option, with_removals
-from pyplay.removal.pruning import TaskOutcome, name_suspects, prune
+from pyplay.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
 from pyplay.removal.shared_steps import DECLINED
 from pyplay.removal.undo.choice import playbooks_of_run
 from pyplay.removal.undo.observed import RESTORE_FILES_OPTION
@@ -17,6 +19,7 @@ from pyplay.removal.undo_operation import Undoing, open_lockout_undo, open_undo
 
 __all__ = [
     "DECLINED", "FAILED", "RESTORE_FILES_OPTION", "Destroying", "Remover", "TaskOutcome", "Trace", "Undoing",
-    "check_options", "name_suspects", "open_destroy", "open_lockout_undo", "open_undo", "playbooks_of_run", "prune",
-    "refuse_stale", "restricting_option", "with_removals",
+    "check_options", "name_suspects", "needs_removed", "open_destroy", "open_lockout_undo", "open_undo",
+    "playbooks_of_run", "prune", "prune_batch", "refuse_stale", "remove_old_resources", "restricting_option",
+    "with_removals",
 ]  # fmt: skip

@@ -11,17 +11,23 @@ removals follow only if the handlers now succeed.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.calls.direct_calls import OpenPlay
 from pyplay.ledger.runs import amend, read_run
-from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_scope
+from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_machine, by_scope
 from pyplay.recording.controller.last_declared import LastWanted
+from pyplay.recording.controller.pending_handlers import stored_handlers
 from pyplay.removal.common.batches import RemovalBatch, Schedule
 from pyplay.removal.common.dispositions import describe
 from pyplay.removal.common.needs import needs_of
+from pyplay.removal.common.order import in_order
 from pyplay.removal.common.selection import suspects_note, undo_command
-from pyplay.removal.execute.notifying import RemovalHandlers
+from pyplay.removal.execute.debts import RemovalDebts
+from pyplay.removal.execute.in_batches import in_batches
+from pyplay.removal.execute.notifying import RemovalHandlers, pending_of
+from pyplay.removal.execute.partial_runs import registered_names
 from pyplay.removal.orphans.memberships import is_still_revoked
 from pyplay.removal.rolling_prune import reversible, with_pending
 from pyplay.report.shown import join_names
@@ -29,11 +35,14 @@ from pyplay.report.shown import join_names
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
+    from pyplay.calls.login_guard import LoginGuard
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.resources.model import ResourceId
+    from pyplay.recording.controller.pending_handlers import PendingNotifications
     from pyplay.recording.controller.recorded_runs import Recording
     from pyplay.removal.execute.remover import Remover
     from pyplay.run.resume.pending_handlers import ByHost
+    from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.run import LoadedPlaybook
 
 
@@ -126,6 +135,67 @@ def _prune_after_plays(
         handlers.report_pending()
         handlers.debts.report(_changed_hosts(remover))
     return code
+
+
+def prune_batch(
+    remover: Remover,
+    recording: Recording,
+    batch: Batch,
+    planned: Sequence[Removal],
+    *,
+    pending: PendingNotifications,
+    before: Callable[[Sequence[Removal]], None],
+) -> None:
+    """Remove the `planned` orphans in the middle of an apply's `batch`, and add their handlers to its `pending` ones.
+
+    `before` is called with the removals that are still valid, before they are made.
+    """
+    recording.recorder.flush()  # a task may just have claimed an orphan
+    removals = list(recheck_orphans(remover, planned, recording.run))
+
+    # Record the debts and handlers before the removals, so that a crash cannot lose them.
+    stored = stored_handlers(remover.project, remover.console, remover.ledger, recording.stack)
+    keep_debts_of = RemovalDebts(remover, recording.stack, stored, recording.run).owe(removals)
+    stored.save({})
+    changed = registered_names(remover.project, [claim for removal in removals for claim in removal.claims])
+    for host, handlers in pending_of(removals, batch.rollout, {}).items():
+        pending.add_removed(host, handlers, (name for own_host, name in changed if own_host == host))
+    pending.write()
+
+    done_before = len(remover.done)
+    batch.context.reporter.caught_up()
+    before(removals)
+    remover.open_play = OpenPlay(
+        run=cast("LoginGuard", remover.guard).latest_run,
+        play=batch.play,
+        hosts={machine: group[0].claim.host for machine, group in by_machine(removals).items()},
+        throttle=recording.throttle_of(batch.play.address),
+        keeps_logins=True,
+    )
+    try:
+        remover.carry_out(removals)
+    finally:
+        remover.open_play = None
+    done = remover.done[done_before:]
+    recording.recorder.changed += len(done)
+    keep_debts_of(done)
+    stored.save({})
+    for host in dict.fromkeys(removal.claim.host for removal in done):
+        names = [describe(each.entry) for each in done if each.claim.host == host and not each.is_implied]
+        remover.print_line(f"Pruned on {host}: {join_names(names)}.")
+
+
+def remove_old_resources(remover: Remover, recording: Recording, removals: Sequence[Removal]) -> None:
+    """Make the `removals` of `create_before_destroy` tasks, in the batches of their plays. No handler runs."""
+    ordered = [removal for group in by_scope(removals).values() for removal in in_order(group)]
+
+    def carry_out(batch: RemovalBatch) -> Collection[str]:
+        remover.carry_out(batch.removals)
+        return ()
+
+    with remover.as_run(recording.stack, "prune", ordered):
+        valid = list(recheck_orphans(remover, ordered, recording.run))
+        in_batches(remover, Schedule(recording.rollouts()).batches(valid), carry_out)
 
 
 def _changed_hosts(remover: Remover) -> set[str]:

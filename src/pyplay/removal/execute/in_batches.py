@@ -9,6 +9,7 @@ run, the scheduler then decides whether the next batch begins, and omits that ho
 from __future__ import annotations
 
 from contextlib import nullcontext
+from copy import copy
 from itertools import groupby
 from typing import TYPE_CHECKING, cast
 
@@ -18,6 +19,7 @@ from pyplay.base.fork_safety import cached_property
 from pyplay.calls.direct_calls import OpenPlay, base_directory, on_recorded_way
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.lifecycle.modes import plain_mode
+from pyplay.plan.model.steps import CONTROLLER
 from pyplay.removal.execute.remover import FAILED
 from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import join_names
@@ -52,6 +54,7 @@ class RemovalWorkers:
         play: A play without tasks, variables or connection keywords, in which the removals are made.
         machines: The inventory's name for each machine that the workers can reach.
         context: The context of the latest run.
+        lacks_variables: Whether they have yet to learn the variables of an apply, whose own workers have been closed.
     """
 
     context: RunContext
@@ -68,6 +71,7 @@ class RemovalWorkers:
         self.project, self.machines = on_recorded_way(project, remover.ledger, names)
         self.guard = cast("LoginGuard", remover.guard)  # every operation that changes hosts has one
         self._mode = mode
+        self.lacks_variables = False
 
     def _console(self) -> Console:
         """Return a console that shows only warnings. A run closes its console."""
@@ -87,12 +91,21 @@ class RemovalWorkers:
 
         def tracking(context: RunContext) -> nullcontext[RunContext]:
             self.context = context
+            if self.lacks_variables:
+                self._pass_variables()
             return nullcontext(adapt(context))
 
         code = self.session.run(self.project, self._console(), [("", plays)], tracking)
         if code == INTERRUPTED:
             raise KeyboardInterrupt
         return code
+
+    def _pass_variables(self) -> None:
+        self.lacks_variables = False
+        for host in (*self.project.inventory.hosts, CONTROLLER):
+            for layer in ("facts", "set_facts", "include_vars"):
+                if values := self.project.store.layer(layer, host):
+                    self.context.recorder.write(host, layer, copy(values))
 
 
 def in_batches(

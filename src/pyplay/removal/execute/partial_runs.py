@@ -10,7 +10,6 @@ tasks that set them, as far as those only read (see `scheduler.graph_run.targets
 from __future__ import annotations
 
 from contextlib import nullcontext
-from copy import copy
 from functools import partial
 from typing import TYPE_CHECKING, cast
 
@@ -21,7 +20,6 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.plan.model.read_only_tasks import is_reading_command_task
-from pyplay.plan.model.steps import CONTROLLER
 from pyplay.recording.controller.pending_handlers import handler_labels
 from pyplay.removal.execute.by_module import MAX_REASON_LENGTH
 from pyplay.removal.execute.in_batches import RemovalWorkers
@@ -79,7 +77,6 @@ class PartialRuns(Observer):
         self._history = remover.console.history() if remover.console.history else None
         self._preparation: Preparation | None = None
         self._workers: RemovalWorkers | None = None
-        self._lacks_variables = recording is not None  # whether the workers have yet to learn those of the apply
         self.project = remover.project
         self.playbooks = playbooks
         self.undone: Collection[Claim] = ()
@@ -97,6 +94,7 @@ class PartialRuns(Observer):
         if self._workers is None:
             mode = partial(plain_mode, self._recording.recorder.ledger_view if self._recording else None)
             self._workers = RemovalWorkers(self._remover, self.project, batches, mode)
+            self._workers.lacks_variables = self._recording is not None
         return self._workers
 
     @property
@@ -133,12 +131,6 @@ class PartialRuns(Observer):
         if not self._recording:
             return self.setting_variables(hosts)
         recorder, store = self.workers().context.recorder, self.project.store
-        if self._lacks_variables:  # the workers of the apply were closed after its login check
-            self._lacks_variables = False
-            for host in (*self.project.inventory.hosts, CONTROLLER):
-                for layer in ("facts", "set_facts", "include_vars"):
-                    if values := store.layer(layer, host):
-                        recorder.write(host, layer, copy(values))
         # A removal is a change of its task, so a handler with `when: sites is changed` must run.
         for host, name in self._registered_names():
             if is_map(result := store.layer("set_facts", host).get(name)):

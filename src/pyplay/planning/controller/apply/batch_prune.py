@@ -6,31 +6,22 @@ If anything is not as planned, the orphans are left to the prune after all plays
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING
 
-from pyplay.calls.direct_calls import OpenPlay
 from pyplay.language.playbook.sections import Section
-from pyplay.plan.model.removals import by_machine
 from pyplay.plan.model.steps import Verdict
-from pyplay.recording.controller.pending_handlers import stored_handlers
-from pyplay.removal.common.dispositions import describe
-from pyplay.removal.execute.debts import RemovalDebts
-from pyplay.removal.execute.notifying import needs_removed, pending_of
-from pyplay.removal.execute.partial_runs import registered_names
-from pyplay.removal.pruning import recheck_orphans
-from pyplay.report.shown import join_names
+from pyplay.removal.api import needs_removed, prune_batch
 from pyplay.scheduler.forwarding import ForwardingObserver
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.calls.login_guard import LoginGuard
     from pyplay.language.playbook.model import Task
     from pyplay.plan.model.removals import Removal
     from pyplay.planning.controller.apply.apply_observer import Applier
     from pyplay.planning.controller.apply.progress import ApplyProgress
     from pyplay.recording.controller.recorded_runs import Recording
-    from pyplay.removal.execute.remover import Remover
+    from pyplay.removal.api import Remover
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import TaskResult
@@ -77,39 +68,9 @@ class BatchPrune(ForwardingObserver):
         return all(step.keywords.handler or step.address in post_tasks for step in missed)
 
     def _prune(self, batch: Batch, planned: Sequence[Removal]) -> None:
-        remover, recording, progress = self._remover, self._recording, self._progress
-        recording.recorder.flush()  # a task may just have claimed an orphan
-        removals = list(recheck_orphans(remover, planned, recording.run))
+        def expect(removals: Sequence[Removal]) -> None:
+            for host, _play, name in (handler for removal in removals for handler in removal.notifications.handlers):
+                self._applier.expect_handlers(host, batch.handlers.find(name))
+            self._applier.note_removals()
 
-        # Record the debts and handlers before the removals, so that a crash cannot lose them.
-        stored = stored_handlers(remover.project, remover.console, remover.ledger, recording.stack)
-        keep_debts_of = RemovalDebts(remover, recording.stack, stored, recording.run).owe(removals)
-        stored.save({})
-        changed = registered_names(remover.project, [claim for removal in removals for claim in removal.claims])
-        for host, handlers in pending_of(removals, batch.rollout, {}).items():
-            progress.add_removed(host, handlers, (name for own_host, name in changed if own_host == host))
-        progress.write()
-        for host, _play, name in (handler for removal in removals for handler in removal.notifications.handlers):
-            self._applier.expect_handlers(host, batch.handlers.find(name))
-
-        done_before = len(remover.done)
-        batch.context.reporter.caught_up()
-        self._applier.note_removals()
-        remover.open_play = OpenPlay(
-            run=cast("LoginGuard", remover.guard).latest_run,
-            play=batch.play,
-            hosts={machine: group[0].claim.host for machine, group in by_machine(removals).items()},
-            throttle=recording.throttle_of(batch.play.address),
-            keeps_logins=True,
-        )
-        try:
-            remover.carry_out(removals)
-        finally:
-            remover.open_play = None
-        done = remover.done[done_before:]
-        recording.recorder.changed += len(done)
-        keep_debts_of(done)
-        stored.save({})
-        for host in dict.fromkeys(removal.claim.host for removal in done):
-            names = [describe(each.entry) for each in done if each.claim.host == host and not each.is_implied]
-            remover.print_line(f"Pruned on {host}: {join_names(names)}.")
+        prune_batch(self._remover, self._recording, batch, planned, pending=self._progress, before=expect)
