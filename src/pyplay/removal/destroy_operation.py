@@ -196,15 +196,13 @@ class Destroying:
         remover, stack, removals, request = self.remover, self.stack, self.removals, self._request
         remover.guard = guard
         handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
-        batches = self._batches(removals)
+        # Handlers run only to fix a lockout, and not if that may be rolled back, since their work cannot be.
+        fixes_lockouts = guard.choice == WARN
+        handlers.keeps_pending = bool(request.only)
+        batches = self._batches(unless_warned(removals) if fixes_lockouts and not request.only else removals)
         with remover.as_run(stack, "destroy", removals):
             remover.omit_unreachable(removals)
-            if guard.choice != WARN:  # a lockout can be rolled back, but the work of handlers cannot
-                handlers.carry_out(batches, handlers.around)
-            elif request.only:
-                handlers.carry_out(batches, handlers.around, lambda: request.playbooks, removals)
-            else:
-                handlers.carry_out(batches, handlers.around_destroy, lambda: request.playbooks, unless_warned(removals))
+            handlers.carry_out(batches, handlers.around, (lambda: request.playbooks) if fixes_lockouts else None)
             handlers.report_pending()
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Severity
-from pyplay.base.source.text import origin_of
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import Trusted, origin_of
+from pyplay.language.playbook.keywords import TASK_FIELDS
 from pyplay.language.playbook.model import Repeat
-from pyplay.scheduler.failed_task import describe
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.syntax import is_template
 from pyplay.scheduler.hidden_values import marked_as_secret
 from pyplay.scheduler.outcome import author_failure, worker_failure
+from pyplay.scheduler.render import without_effects
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 from pyplay.tasks.contract.outcome import without_internal_keys
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE
@@ -22,6 +26,7 @@ if TYPE_CHECKING:
     from pyplay.base.diagnostics.model import Origin
     from pyplay.language.playbook.model import Block, Task
     from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.render import Renderer
     from pyplay.tasks.contract.executor import WorkerLost
     from pyplay.tasks.contract.messages import IncludeCall, TaskResult
 
@@ -167,7 +172,7 @@ class Results:
             failure = without_internal_keys(result.result)
             if task.repeat is not None and result.private:
                 failure = marked_as_secret(failure)
-            described = describe(task, result, self._batch.renderer)
+            described = _failed_task(task, result, self._batch.renderer)
             values = {"ansible_failed_task": described, "ansible_failed_result": failure}
             self._context.recorder.write_all(hosts, "set_facts", values)
         else:
@@ -312,3 +317,36 @@ def notify_origin(task: Task, name: str) -> Origin:
     spellings = (name, *(written for written in task.notify if written == name))
     origins = filter(None, map(origin_of, spellings))
     return next(origins, task.origin)
+
+
+def _failed_task(task: Task, result: TaskResult, renderer: Renderer) -> dict[str, Any]:
+    """Return the variable `ansible_failed_task`, which tells a `rescue` what has failed.
+
+    Its value is data. If it held templates, reading it would repeat the error that the `rescue` is to handle. A
+    template that fails, or that needs a lookup or the loop item, stays as text.
+    """
+
+    def as_data(raw: Any) -> Any:
+        if is_map(raw):
+            members = {key: as_data(member) for key, member in raw.items()}
+            return {key: member for key, member in members.items() if member is not OMIT}
+        if is_list(raw):
+            return [member for member in map(as_data, raw) if member is not OMIT]
+        if type(raw) is Trusted and is_template(raw):
+            return without_effects(renderer.value, raw, result.host, task, default=str(raw))
+        return raw
+
+    keywords = {row.name: _tuple_to_list(getattr(task, row.field)) for row in TASK_FIELDS if row.described}
+    return as_data({**keywords, "args": task.args, "vars": task.vars}) | {
+        "loop_with": task.loop_with,
+        "name": str(result.name or task.name or ""),
+        "action": str(task.action),
+        "resolved_action": result.action or task.resolved_action,
+        "role": task.role.name if task.role else None,
+        "path": f"{task.origin.path}:{task.origin.line}",
+    }
+
+
+def _tuple_to_list(value: Any) -> Any:
+    """Convert a tuple to a list, as playbooks expect; return other values unchanged."""
+    return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any

@@ -147,9 +147,9 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
 
 
 def unless_warned(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the `removals` of a whole destroy with their handlers, but none of a machine with a lockout warning."""
+    """Return the `removals` of a whole destroy with their handlers, except on a machine with a lockout warning."""
     warned_of = {removal.machine for removal in removals if removal.probe.may_lock_out}
-    return with_all_handlers(removal for removal in removals if removal.machine not in warned_of)
+    return [each if each.machine in warned_of else with_all_handlers([each])[0] for each in removals]
 
 
 def needs_removed(pending: PendingNotifications, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
@@ -174,6 +174,7 @@ class RemovalHandlers:
 
     Attributes:
         code: The exit code of the handlers so far.
+        keeps_pending: Whether the handlers that do not run stay pending. After a whole destroy, they do not.
         put_back: The removals that somebody has already made by hand. The service may not have been reloaded since,
             so they notify their handlers, too.
     """
@@ -193,6 +194,7 @@ class RemovalHandlers:
         self.runs = PartialRuns(remover, self._stored, playbooks, recording, answers)
         self.debts = RemovalDebts(remover, stack, self._stored, recording.run if recording else "")
         self.code = 0
+        self.keeps_pending = True
         self.put_back: Sequence[Removal] = ()
         self._waiting: defaultdict[str, dict[str, str]] = defaultdict(dict)  # the handlers that stay pending
 
@@ -207,19 +209,15 @@ class RemovalHandlers:
         return dict(pending)
 
     def carry_out(
-        self,
-        batches: Sequence[RemovalBatch],
-        around: CarryOut,
-        find_playbooks: FindPlaybooks | None = None,
-        notifying: Iterable[Removal] = (),
+        self, batches: Sequence[RemovalBatch], around: CarryOut, find_playbooks: FindPlaybooks | None = None
     ) -> None:
         """Have `around` carry out each of `batches`. Raises AuthorError.
 
         Handlers that were to stay pending still run on a host that then refuses the login, since no later apply could
-        run them. `find_playbooks` returns the playbooks that have the handlers of the `notifying` removals.
+        run them. `find_playbooks` returns the playbooks that have those handlers.
         """
         runs = self.runs
-        if find_playbooks and not runs.playbooks and self._needing_login(notifying):
+        if find_playbooks and not runs.playbooks and any(self._needing_login(batch.removals) for batch in batches):
             with suppress(AuthorError):  # the playbook may be gone
                 project = with_playbooks(self._remover.project, find_playbooks())
                 runs.playbooks, runs.project = project.load_plays(), project
@@ -233,7 +231,7 @@ class RemovalHandlers:
         remover, removals, earlier = self._remover, batch.removals, earlier or {}
         keys = {removal.key for removal in removals}
         put_back = [removal for removal in self.put_back if removal.key in keys]
-        planned = pending_of(removals, batch.rollout, earlier)
+        planned = pending_of(removals, batch.rollout, earlier) if self.keeps_pending else {}
         self._log_in_ahead(removals)
 
         # Record all debts and handlers before the removals, so that a crash cannot lose them.
@@ -259,23 +257,6 @@ class RemovalHandlers:
             after_handlers = [each for each in after_handlers if each.claim.host not in remover.waiting_hosts]
         remover.carry_out(after_handlers)
         return failed
-
-    def around_destroy(self, batch: RemovalBatch) -> set[str]:
-        """Like `around`, for a whole destroy, which leaves no handler pending.
-
-        Handlers run only on the hosts that refuse a login afterwards, unless the user was warned of that lockout.
-        """
-        remover = self._remover
-        self._log_in_ahead(unless_warned(batch.removals))
-        done_before = len(remover.done)
-        failed = self.around(batch)
-        changed = {removal.key for removal in remover.done[done_before:]}
-        done = [removal for removal in unless_warned(batch.removals) if removal.key in changed]
-        due = pending_of(done, batch.rollout, {})
-        if not remover.guard or not self.runs.playbooks:
-            return failed
-        refusing = remover.guard.refusing(due)
-        return self._run_handlers(done, {host: due[host] for host in refusing}, {}) if refusing else failed
 
     def _needing_login(self, removals: Iterable[Removal]) -> list[Removal]:
         """Return the `removals` that may end the login which their own handlers need."""
@@ -304,8 +285,8 @@ class RemovalHandlers:
     def _run_handlers(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> set[str]:
         """Run the handlers that are `due`, or leave them pending. Return the hosts on which one fails."""
         deferred = self._deferred(removals, due, earlier)
-        for host, handlers in due.items():
-            self._waiting[host] |= {key: handlers[key] for key in deferred.get(host, ())}
+        for host in deferred if self.keeps_pending else ():
+            self._waiting[host] |= {key: due[host][key] for key in deferred[host]}
         to_run = {host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due}
         hosts = sorted(host for host, handlers in to_run.items() if handlers)
         pending = _Notifications(self.runs, to_run, self._save, on_run=self._has_run, warn=self._warn)

@@ -150,7 +150,7 @@ class Rollback:
             return self._handlers.around(batch, earlier)
 
         self._remover.omit_unreachable(self._removals, (task.host for task in self._tasks))
-        self._handlers.carry_out(self.batches, around, find_playbooks, self._removals)
+        self._handlers.carry_out(self.batches, around, find_playbooks)
         self._handlers.report_pending()
 
     def repeat_restarts(self, shown: Sequence[Removal]) -> list[Removal]:

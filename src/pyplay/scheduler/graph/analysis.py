@@ -21,7 +21,7 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.model import Block, Task
-from pyplay.language.playbook.uses import Use, uses_of
+from pyplay.language.playbook.uses import KeyTree, Use, uses_of
 from pyplay.language.playbook.walk import tasks_of, walk
 from pyplay.scheduler.graph.algorithms import sort
 from pyplay.scheduler.graph.links import Links, follow_links, links_of
@@ -33,7 +33,6 @@ from pyplay.scheduler.graph.references import (
     named_dependencies,
     variable_dependencies,
 )
-from pyplay.scheduler.graph.resources import resource_dependencies
 from pyplay.scheduler.graph.units import Unit, label_of, members_of, units_of
 from pyplay.scheduler.graph.validation import check_cycles
 
@@ -110,7 +109,7 @@ class Analysis:
         The same two tasks may be linked by several dependencies, for different reasons.
         """
         by_name, barriers = self._host_independent
-        return [*by_name, *resource_dependencies(tasks_of(self.ordered), (group or self._first_group).uses), *barriers]
+        return [*by_name, *_resource_dependencies(tasks_of(self.ordered), (group or self._first_group).uses), *barriers]
 
     def across_hosts(self, groups: Sequence[HostGroup]) -> list[Dependency]:
         """Return the dependencies that must finish on all hosts before any host continues.
@@ -153,7 +152,7 @@ class Analysis:
             return self.items
         variables = list(variable_dependencies(self.tasks, self.profiles))
         needs += chain((dep for dep in variables if dep.reason is Reason.REFERENCE), self._fences(self.tasks))
-        ordered = reorder(self.items, needs, [*variables, *resource_dependencies(self.tasks, self._first_group.uses)])
+        ordered = reorder(self.items, needs, [*variables, *_resource_dependencies(self.tasks, self._first_group.uses)])
         # a task cannot move to another section of its block
         _reject_order(_forward_dependencies(tasks_of(ordered), self._named))
         return ordered
@@ -256,3 +255,25 @@ def _reorder_block(unit: Unit, needs: Sequence[Dependency], soft_needs: Sequence
         return unit
     tasks, rescue, always = (reorder(section, needs, soft_needs) for section in (unit.tasks, unit.rescue, unit.always))
     return replace(unit, tasks=tasks, rescue=rescue, always=always)
+
+
+def _resource_dependencies(tasks: Sequence[Task], uses: Mapping[Task, Sequence[Use]]) -> Iterator[Dependency]:
+    """Yield dependencies that keep two tasks in order if both touch something and one of them changes it."""
+    all_uses = [(task, use) for task in tasks for use in uses[task]]
+    exact = [(task, use) for task, use in all_uses if not use.assumed]
+    yield from _conflicts(exact, Reason.RESOURCE, "{}")
+    if len(exact) < len(all_uses):
+        yield from _conflicts(all_uses, Reason.BARRIER, "both may touch {}")
+
+
+def _conflicts(uses: Iterable[tuple[Task, Use]], reason: Reason, detail: str) -> Iterator[Dependency]:
+    root = KeyTree()
+    for task, use in uses:
+        for other, only_parent in dict.fromkeys(root.record(task, use)):
+            if other is task:
+                continue
+            if only_parent:
+                yield Dependency(task, other, Reason.ORDER, use.origin, "it may create a parent directory")
+            else:
+                name = "(hidden by no_log)" if task.no_log or other.no_log else use.name
+                yield Dependency(task, other, reason, use.origin, detail.format(name))
