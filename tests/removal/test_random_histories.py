@@ -228,8 +228,8 @@ class History(RuleBasedStateMachine):
     @rule(changes=CHANGES, place=NUMBERS, beside=st.sampled_from(("content", "parameter", "play", "rename")))
     def rename_a_file_under_a_handler_that_refuses_two(self, changes, place, beside):
         stack, project = PLAYBOOKS[0], self.project
-        self.change(changes)
-        if any(task.place == "second play" for task in project.tasks):  # only the last play's handlers are retried
+        self.change([*changes, ("serial", 0, 0)])  # a handler is retried only if no batch or play is still to run
+        if any(task.place == "second play" for task in project.tasks):
             place = PLACES.index("second play")
         self.change([("add", KINDS.index("file"), place)])
         self.applied(stack, "--prune", "--max-prune=0")

@@ -523,3 +523,65 @@ def test_the_handlers_of_a_prune_after_the_plays_see_the_variables_of_the_apply(
     site.start(rolling(tasks=tasks, **keywords))
     site.write(without_extra(tasks=tasks, **keywords))
     assert site.run(*APPLY, "--prune") == "2"
+
+
+REFUSING_SSH = """\
+#!/bin/sh
+cd "${0%/*}" || exit 98
+for word; do
+    [ "$previous" = -E ] && log=$word
+    case $word in [abc]) host=$word;; esac
+    previous=$word
+done
+[ "$log" ] || exit 0
+if [ -e strict ] && [ ! -e "$host.extra" ] && [ ! -e "$host.fixed" ]; then
+    printf '%s: Permission denied (publickey).\\r\\n' "$host" >> "$log"
+    exit 255
+fi
+printf 'Authenticated to %s ([127.0.0.1]:22) using "publickey".\\r\\n' "$host" >> "$log"
+exec sh -c "exec $word"
+"""
+DESTROY = ("destroy", "site.yml", "--auto-approve")
+
+
+def start_with_login_file(site, handler):
+    """Apply a play to hosts that refuse new logins without their file `extra`, until `fixed` exists. Then drop it."""
+    link = f"ansible_connection=openssh\nansible_ssh_executable={site.root}/ssh\nansible_python_interpreter={sys.executable}"
+    site.pyplay.write({"ssh": REFUSING_SSH, "hosts": f"a\nb\nc\n[all:vars]\n{link}\n"})
+    task = CONFIGURE | {"notify": ["Restart"] if handler else []}
+    keywords = {"pre_tasks": None, "post_tasks": None, "tasks": [task], "handlers": [{"name": "Restart", **handler}]}
+    keywords["handlers"] *= bool(handler)
+    site.start(rolling(**keywords))
+    site.write(without_extra(**keywords))
+    site.pyplay.write({"strict": ""})
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("command", "code", "contents"),
+    [
+        (UNDO, 2, "-11"),
+        ((*UNDO, "--on-lockout", "warn"), 0, "---"),
+        ((*APPLY, "--prune"), 2, "-11"),
+        ((*APPLY, "--prune", "--on-lockout", "undo"), 2, "111"),
+        (DESTROY, 0, "---"),
+        ((*DESTROY, "--on-lockout", "undo"), 2, "111"),
+    ],
+    ids=str,
+)
+def test_a_lockout_stops_the_batches_of_an_undo_or_prune(site, command, code, contents):
+    start_with_login_file(site, {})
+    site.run(*command, code=code)
+    assert "locked you out of a" in site.out
+    assert site.contents("extra") == contents
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("command", [UNDO, (*UNDO, "--run-handlers"), DESTROY], ids=" ".join)
+def test_a_handler_that_fixes_the_login_runs_over_the_open_connection(site, command):
+    start_with_login_file(site, {"command": "touch {{ playbook_dir }}/" + ME + ".fixed"})
+    for path in site.root.glob("?.fixed"):
+        path.unlink()
+    site.run(*command)
+    assert "locked" not in site.out
+    assert (site.contents("extra"), site.contents("fixed")) == ("---", "")
