@@ -38,7 +38,6 @@ if TYPE_CHECKING:
     from pyplay.removal.execute.remover import Remover
     from pyplay.run.project import Project
     from pyplay.run.resume.pending_store import StoredHandlers
-    from pyplay.run.runs import Observing
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.graph_run.targets import Preparation
     from pyplay.scheduler.iterator import PlayIterator
@@ -116,8 +115,8 @@ class PartialRuns(Observer):
         Raises AuthorError.
         """
         workers = self.workers()
-        observing: Observing = self._recording.recorder.observing if self._recording else nullcontext
-        with observing(OnHosts(observer, hosts)) as observed:
+        observer = OnHosts(observer, hosts)
+        with self._recording.recorder.observing(observer) if self._recording else nullcontext(observer) as observed:
             context = replace(workers.context, observer=observed, targeted=selects)
             context = workers.guard.watching(context, workers.session)
             for play in plays:
