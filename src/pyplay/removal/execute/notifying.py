@@ -22,7 +22,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.calls.direct_calls import follow_recorded_way
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.lifecycle.modes import plain_mode
@@ -32,10 +31,19 @@ from pyplay.removal.common.batches import HostTask
 from pyplay.removal.common.needs import is_unit_file, new_service_state
 from pyplay.removal.common.order import Graph
 from pyplay.removal.execute.debts import RemovalDebts
-from pyplay.removal.execute.partial_runs import PartialRuns, quiet_console
+from pyplay.removal.execute.in_batches import in_batches
+from pyplay.removal.execute.partial_runs import PartialRuns
+from pyplay.removal.execute.remover import FAILED
 from pyplay.run.project import Project
-from pyplay.run.resume.pending_handlers import handler_key, in_play, task_key, with_removed
+from pyplay.run.resume.pending_handlers import (
+    _fails_at_removed,  # pyright: ignore[reportPrivateUsage]
+    handler_key,
+    in_play,
+    task_key,
+    with_removed,
+)
 from pyplay.run.resume.pending_store import NOTIFY
+from pyplay.scheduler.state import Phase
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -45,11 +53,14 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key
     from pyplay.recording.controller.recorded_runs import Recording
     from pyplay.removal.common.batches import RemovalBatch
+    from pyplay.removal.execute.in_batches import CarryOut
     from pyplay.removal.execute.remover import Remover
     from pyplay.run.resume.pending_handlers import ByHost
     from pyplay.scheduler.handlers import Handlers
+    from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.rollout import Rollout
     from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.tasks.contract.messages import TaskResult
 
     FindPlaybooks = Callable[[], Sequence[str]]
 
@@ -77,7 +88,7 @@ def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
 
     A handler such as postmap must find its file empty, or the removed lines stay in force.
     """
-    notifying_tasks = {_task_of(removal.claim) for removal in removals if removal.handlers}
+    notifying_tasks = {_task_of(removal.claim) for removal in removals if removal.notifications.handlers}
     emptied = [each for each in removals if _is_emptied(each, each.claim) and _task_of(each.claim) in notifying_tasks]
     if not emptied:
         return set()
@@ -93,7 +104,7 @@ def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
     named: list[Removal] = []
     for removal in removals:
         names = tuple(dict.fromkeys(name for claim in _notifying_claims(removal) for name in claim.notify))
-        named.append(replace(removal, unnotified=names) if names else removal)
+        named.append(removal.with_notifications(unnotified=names) if names else removal)
     return named
 
 
@@ -120,10 +131,10 @@ def with_handlers(
                 if play:
                     handlers[claim.host, play, name] = None
         notified = {name for _, _, name in handlers}
-        unnotified = tuple(name for name in removal.unnotified if name not in notified)
-        return replace(removal, handlers=tuple(handlers), unnotified=unnotified)
+        unnotified = tuple(name for name in removal.notifications.unnotified if name not in notified)
+        return removal.with_notifications(handlers=tuple(handlers), unnotified=unnotified)
 
-    return [resolved(removal) if removal.unnotified else removal for removal in naming_handlers(removals)]
+    return [resolved(removal) if removal.notifications.unnotified else removal for removal in naming_handlers(removals)]
 
 
 def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
@@ -131,8 +142,28 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     result: list[Removal] = []
     for removal in removals:
         handlers = tuple((claim.host, "", name) for claim in _notifying_claims(removal) for name in claim.notify)
-        result.append(replace(removal, handlers=handlers))
+        result.append(removal.with_notifications(handlers=handlers))
     return result
+
+
+def unless_warned(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the `removals` of a whole destroy with their handlers, except on a machine with a lockout warning."""
+    warned_of = {removal.machine for removal in removals if removal.probe.may_lock_out}
+    return [each if each.machine in warned_of else with_all_handlers([each])[0] for each in removals]
+
+
+def needs_removed(pending: PendingNotifications, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+    """Whether `result` is that of a `pending` handler which has failed for lack of something that was removed.
+
+    Such a handler can never succeed, so its host continues.
+    """
+    is_handler = iterator.state(result.host).phase is Phase.HANDLERS
+    return is_handler and _fails_at_removed(pending.of(result.host).get(handler_key(task), ""), result)
+
+
+class _Notifications(PendingNotifications):
+    def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+        return needs_removed(self, iterator, task, result)
 
 
 class RemovalHandlers:
@@ -143,6 +174,7 @@ class RemovalHandlers:
 
     Attributes:
         code: The exit code of the handlers so far.
+        keeps_pending: Whether the handlers that do not run stay pending. After a whole destroy, they do not.
         put_back: The removals that somebody has already made by hand. The service may not have been reloaded since,
             so they notify their handlers, too.
     """
@@ -162,6 +194,7 @@ class RemovalHandlers:
         self.runs = PartialRuns(remover, self._stored, playbooks, recording, answers)
         self.debts = RemovalDebts(remover, stack, self._stored, recording.run if recording else "")
         self.code = 0
+        self.keeps_pending = True
         self.put_back: Sequence[Removal] = ()
         self._waiting: defaultdict[str, dict[str, str]] = defaultdict(dict)  # the handlers that stay pending
 
@@ -175,21 +208,31 @@ class RemovalHandlers:
                     pending[task][handler] = notifier
         return dict(pending)
 
-    def around(
-        self, batch: RemovalBatch, earlier: ByHost | None = None, find_playbooks: FindPlaybooks | None = None
-    ) -> set[str]:
+    def carry_out(
+        self, batches: Sequence[RemovalBatch], around: CarryOut, find_playbooks: FindPlaybooks | None = None
+    ) -> None:
+        """Have `around` carry out each of `batches`. Raises AuthorError.
+
+        Handlers that were to stay pending still run on a host that then refuses the login, since no later apply could
+        run them. `find_playbooks` returns the playbooks that have those handlers.
+        """
+        runs = self.runs
+        if find_playbooks and not runs.playbooks and any(self._needing_login(batch.removals) for batch in batches):
+            with suppress(AuthorError):  # the playbook may be gone
+                project = with_playbooks(self._remover.project, find_playbooks())
+                runs.playbooks, runs.project = project.load_plays(), project
+        in_batches(self._remover, batches, around, runs.workers(batches))
+
+    def around(self, batch: RemovalBatch, earlier: ByHost | None = None) -> set[str]:
         """Carry out the removals of `batch`, run their handlers, and return the hosts on which one of those fails.
 
-        The `earlier` handlers are already pending, and run too. Handlers that were to stay pending still run on a host
-        that then refuses the login, since no later apply could run them. `find_playbooks` returns the playbooks that
-        have them. Raises AuthorError.
+        The `earlier` handlers are already pending, and run too. Raises AuthorError.
         """
         remover, removals, earlier = self._remover, batch.removals, earlier or {}
         keys = {removal.key for removal in removals}
         put_back = [removal for removal in self.put_back if removal.key in keys]
-        planned = pending_of(removals, batch.rollout, earlier)
-        with suppress(AuthorError):  # the handlers report that, if they are to run
-            self._log_in_ahead(removals, earlier, find_playbooks)
+        planned = pending_of(removals, batch.rollout, earlier) if self.keeps_pending else {}
+        self._log_in_ahead(removals)
 
         # Record all debts and handlers before the removals, so that a crash cannot lose them.
         keep_debts_of = self.debts.owe([*removals, *put_back])
@@ -215,53 +258,25 @@ class RemovalHandlers:
         remover.carry_out(after_handlers)
         return failed
 
-    def around_destroy(self, batch: RemovalBatch) -> set[str]:
-        """Like `around`, for a whole destroy, which leaves no handler pending.
-
-        Handlers run only on the hosts that refuse a login afterwards, unless the user was warned of that lockout.
-        """
-        remover = self._remover
-        warned_of = {removal.machine for removal in batch.removals if removal.may_lock_out}
-
-        def notifying(removals: Iterable[Removal]) -> list[Removal]:
-            return with_all_handlers(removal for removal in removals if removal.machine not in warned_of)
-
-        with suppress(AuthorError):  # the playbook may be gone
-            self._log_in_ahead(notifying(batch.removals), {}, lambda: remover.project.request.playbooks)
-        done_before = len(remover.done)
-        failed = self.around(batch)
-        done = notifying(remover.done[done_before:])
-        due = pending_of(done, batch.rollout, {})
-        if not remover.guard or not self.runs.playbooks:
-            return failed
-        refusing = remover.guard.refusing(due)
-        return self._run_handlers(done, {host: due[host] for host in refusing}, {}) if refusing else failed
-
-    def _log_in_ahead(self, removals: Sequence[Removal], earlier: ByHost, find_playbooks: FindPlaybooks | None) -> None:
-        """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
-        guard, runs = self._remover.guard, self.runs
-        known_hosts = runs.project.inventory.hosts
-        claims = [
-            removal.claim
-            for removal in removals
-            if removal.handlers and removal.machine == removal.claim.host and removal.claim.host in known_hosts
-        ]
+    def _needing_login(self, removals: Iterable[Removal]) -> list[Removal]:
+        """Return the `removals` that may end the login which their own handlers need."""
+        guard, known_hosts = self._remover.guard, self.runs.project.inventory.hosts
         # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
-        if not (claims and guard and guard.opens_connections):
-            return
-        if not runs.playbooks and find_playbooks:  # the handlers may have to run after all, so load their plays
-            runs.project = with_playbooks(self._remover.project, find_playbooks())
-            runs.playbooks = runs.project.load_plays()
-        if not (plays := runs.plays):
-            return
-        hosts_by_play = defaultdict["Play", set[str]](set)
-        for claim in claims:
-            own_plays = (play for play in plays if claim.address.startswith(play.address + SEPARATOR))
-            hosts_by_play[next(own_plays, plays[0])].add(claim.host)
-        hosts = sorted({*earlier, *(removal.claim.host for removal in removals)})
-        follow_recorded_way(runs.project, self._remover.ledger, hosts)
-        run = guard.start_ahead(runs.project, quiet_console(runs.project), runs.mode, runs.for_handlers(hosts))
-        run.log_in(hosts_by_play, {removal.machine for removal in removals if removal.may_lock_out}, plain_mode())
+        if not (guard and guard.opens_connections):
+            return []
+        return [
+            each for each in removals if each.notifications.handlers and each.machine == each.claim.host in known_hosts
+        ]
+
+    def _log_in_ahead(self, removals: Sequence[Removal]) -> None:
+        """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
+        plays, hosts_by_play = self.runs.plays, defaultdict["Play", set[str]](set)
+        for removal in self._needing_login(removals) if plays else ():
+            own_plays = (play for play in plays if removal.claim.address.startswith(play.address + SEPARATOR))
+            hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
+        if hosts_by_play:
+            kept = {removal.machine for removal in removals if removal.probe.may_lock_out}
+            self.runs.workers().session.log_in(hosts_by_play, kept, plain_mode())
 
     def _save(self, pending: ByHost) -> None:
         """Store the `pending` handlers of some hosts, besides those that stay pending there."""
@@ -270,29 +285,17 @@ class RemovalHandlers:
     def _run_handlers(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> set[str]:
         """Run the handlers that are `due`, or leave them pending. Return the hosts on which one fails."""
         deferred = self._deferred(removals, due, earlier)
-        for host, handlers in due.items():
-            self._waiting[host] |= {key: handlers[key] for key in deferred.get(host, ())}
-        remaining = {
-            host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due
-        }
-        code = 0
-        while due := {host: handlers for host, handlers in remaining.items() if handlers}:
-            self.runs.failures.clear()
-            pending = PendingNotifications(self.runs, due, self._save, on_run=self._has_run, warn=self._warn)
-            code = self._flush(removals, pending, sorted(due), needs_all_plays=bool(earlier))
-            remaining = {host: dict(pending.of(host)) for host in due}
-            # If only handlers have failed that are given up, an undo or destroy goes on with the remaining ones.
-            are_all_given_up = bool(self.runs.failures) and all(is_given_up for _, is_given_up in self.runs.failures)
-            if self._is_prune or not are_all_given_up:
-                break
-            code = 0
-        for host, handlers in remaining.items():
-            self._waiting[host] |= handlers
+        for host in deferred if self.keeps_pending else ():
+            self._waiting[host] |= {key: due[host][key] for key in deferred[host]}
+        to_run = {host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due}
+        hosts = sorted(host for host, handlers in to_run.items() if handlers)
+        pending = _Notifications(self.runs, to_run, self._save, on_run=self._has_run, warn=self._warn)
+        failed = self._flush(removals, pending, hosts, needs_all_plays=bool(earlier)) if hosts else set[str]()
+        for host in hosts:
+            self._waiting[host] |= pending.of(host)
         self._remover.waiting_hosts = sorted(host for host, handlers in self._waiting.items() if handlers)
-        self.code = max(self.code, code)
-        if not code:
-            return set()
-        return {host for host, _ in self.runs.failures}.union(host for host in remaining if remaining[host])
+        # A failure may have ended the run before the handlers of other hosts.
+        return failed.union(filter(pending.of, hosts)) if failed else failed
 
     def _deferred(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> dict[str, set[str]]:
         """Return the keys of the `due` handlers that stay pending, by host."""
@@ -300,10 +303,11 @@ class RemovalHandlers:
         if self._is_deferring:
             deferred.update((host, set(handlers)) for host, handlers in due.items())
         for removal in removals:
-            for host, _play, name in removal.handlers:
+            for host, _play, name in removal.notifications.handlers:
                 # A host with `earlier` handlers has failed in them, and so has not returned to service.
-                if name in removal.pending and host in due and host not in earlier:
+                if name in removal.notifications.pending and host in due and host not in earlier:
                     deferred[host].add(NOTIFY + name)
+        deferred.update((host, set(due[host])) for host in self._remover.unreachable.intersection(due))
         guard = self._remover.guard
         refusing = guard.refusing(deferred) if guard and deferred and self.runs.playbooks else ()
         if refusing:
@@ -327,22 +331,25 @@ class RemovalHandlers:
         if warning.code == "handler-given-up":  # `PartialRuns` reports all else
             self.runs.is_giving_up = True
             self._remover.project.warn(warning)
+            if self._is_prune:
+                self.code = max(self.code, FAILED)
 
     def _flush(
         self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str], *, needs_all_plays: bool
-    ) -> int:
-        """Run the plays that have the handlers of `removals`, and return the exit code."""
+    ) -> set[str]:
+        """Run the plays that have the handlers of `removals` on `hosts`, and return the hosts that have failed."""
         runs = self.runs
-        addresses = {play for removal in removals for _, play, _ in removal.handlers}
+        addresses = {play for removal in removals for _, play, _ in removal.notifications.handlers}
         needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
-        plays = [play for play in runs.project.loader.plays.values() if needs_all_plays or play.address in addresses]
+        plays = [play for play in runs.plays if needs_all_plays or play.address in addresses]
         try:
-            involved = {*hosts, *(removal.claim.host for removal in removals)}
-            code = runs.run(plays, involved, pending, runs.for_handlers(hosts))
-            pending.end_includes(() if code else hosts)
+            failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts))
+            pending.end_includes(() if failed else hosts)
         finally:
             pending.write()
-        return code
+        if failed:
+            self.code = max(self.code, runs.workers().context.failed_hosts.exit_code)
+        return failed
 
 
 def with_playbooks(project: Project, playbooks: Sequence[str]) -> Project:
@@ -373,7 +380,7 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
         yield removal.claim.host, removal.key.identity.partition(":")[0]
         unit = posixpath.basename(removal.key.identity)
         # A unit file also stands for its service, if that is left running (`runs_on`) or is stopped by a removal.
-        if removal.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
+        if removal.probe.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
             yield removal.claim.host, unit
 
 
@@ -387,7 +394,7 @@ def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -
     removed: defaultdict[str, list[str]] = defaultdict(list)
     removals = sorted(removals, key=lambda removal: removal.is_implied)
     for removal in removals:
-        for host, play, name in removal.handlers:
+        for host, play, name in removal.notifications.handlers:
             address = next(claim.address for claim in removal.claims if claim.host == host and name in claim.notify)
             is_rolling = rollout.is_rolling and (play == rollout.play or address.startswith(rollout.play + SEPARATOR))
             pending[host][NOTIFY + name] = in_play(task_key(address), rollout.play) if is_rolling else task_key(address)

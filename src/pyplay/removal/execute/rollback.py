@@ -10,7 +10,8 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.inventory.patterns import HostNames
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.runs import amend
 from pyplay.plan.model.removals import Disposition, by_machine
@@ -18,22 +19,26 @@ from pyplay.recording.controller.rollouts import unfinished_of
 from pyplay.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
 from pyplay.removal.common.order import Graph
 from pyplay.removal.common.selection import PRE_POST_OPTION
-from pyplay.removal.execute.in_batches import in_batches
+from pyplay.removal.execute.dry_run import Rehearsal
 from pyplay.removal.execute.remover import FAILED
 from pyplay.report.shown import join_names
 from pyplay.run.history.queries import failed_hosts
 from pyplay.run.resume.pending_store import NOTIFY
+from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.language.playbook.model import Play
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.runs import RunRecord
     from pyplay.plan.model.removals import Removal
     from pyplay.removal.execute.notifying import FindPlaybooks, RemovalHandlers
     from pyplay.removal.execute.remover import Remover
+    from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.graph_run.targets import TaskNeeds
+    from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.rollout import Rollout
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class Rollback:
@@ -63,29 +68,47 @@ class Rollback:
         failed = set[str]().union(*self._unfinished.values())
         if run.rollouts is None:  # its release has recorded no failures in the ledger
             failed |= failed_hosts(run.name) | {task.host for task in pending}
-        schedule = Schedule(rollouts, failed)
+        self._schedule, self._removals = Schedule(rollouts, failed), removals
         self._maybe_drained = [
             HostTask(host, play)
             for play, hosts in self._unfinished.items()
             for host in sorted(hosts)
-            if schedule.rollout_at(play).is_rolling and remover.covers_host(host)
+            if self._schedule.rollout_at(play).is_rolling and remover.covers_host(host)
         ]
-        self.batches = schedule.batches(removals, [*pending, *(self._maybe_drained if drains else ())])
-        self.drained: defaultdict[str, list[str]] = defaultdict(list)  # the hosts, by the address of their play
-        for batch in self.batches:
-            if drains and batch.rollout.is_rolling:
-                self.drained[batch.rollout.play] += batch.hosts
+        self._tasks = [*pending, *(self._maybe_drained if drains else ())]
         self._plays = {play.address: play for play in handlers.runs.plays}
-        handlers.runs.with_sections = list(self.drained)
+        self._make_batches()
 
-    @property
-    def due_handlers(self) -> dict[str, set[str]]:
-        """The keys of the handlers that are to run, by host."""
+    def _make_batches(self) -> None:
+        """Set `batches`, and `drained`, which has the hosts whose sections run by the address of their play."""
+        unreachable = self._remover.unreachable
+        # Without its drain, nothing of a host is rolled back, even on other machines.
+        omitted = unreachable if self._drains else set[str]()
+        removals = [each for each in self._removals if each.claim.host not in omitted]
+        self.batches = self._schedule.batches(removals, self._tasks, unreachable)
+        self.drained: defaultdict[str, list[str]] = defaultdict(list)
+        for batch in self.batches:
+            if self._drains and batch.rollout.is_rolling:
+                self.drained[batch.rollout.play] += batch.hosts
+        self._handlers.runs.with_sections = list(self.drained)
+
+    def rehearse(self) -> Rehearsal:
+        """Check that the handlers and sections can run. Hosts that do not answer leave the batches."""
+        self._handlers.runs.workers(self.batches)
+        rehearsal = Rehearsal(self._handlers.runs, self._due_handlers(), self.drained)
+        rehearsal.run()
+        self._remover.unreachable |= rehearsal.unreachable
+        self._make_batches()
+        return rehearsal
+
+    def _due_handlers(self) -> dict[str, set[str]]:
+        """Return the keys of the handlers that are to run, by host."""
         due: defaultdict[str, set[str]] = defaultdict(set)
-        for task, handlers in self._pending.items():
-            due[task.host].update(handlers)
+        for task in (task for batch in self.batches for task in batch.tasks):
+            if task in self._pending:
+                due[task.host].update(self._pending[task])
         for removal in (removal for batch in self.batches for removal in batch.removals):
-            for host, _play, name in removal.handlers:
+            for host, _play, name in removal.notifications.handlers:
                 due[host].add(NOTIFY + name)
         return due
 
@@ -124,10 +147,27 @@ class Rollback:
                 earlier[task.host] |= self._pending[task]
             if batch.rollout.play in self.drained:
                 return self._while_drained(batch, earlier)
-            return self._handlers.around(batch, earlier, find_playbooks)
+            return self._handlers.around(batch, earlier)
 
-        in_batches(self._remover, self.batches, around)
+        self._remover.omit_unreachable(self._removals, (task.host for task in self._tasks))
+        self._handlers.carry_out(self.batches, around, find_playbooks)
         self._handlers.report_pending()
+
+    def repeat_restarts(self, shown: Sequence[Removal]) -> list[Removal]:
+        """In the undo of a lockout, repeat the tasks that have restarted a service, where the login still fails.
+
+        Return `shown` without those tasks.
+        """
+        guard, runs = self._remover.guard, self._handlers.runs
+        if not (guard and guard.undoing and guard.restarts):
+            return list(shown)
+        refusing = guard.refusing(set(guard.restarts.values()))
+        repetition = _Repetition(
+            self._remover, {task for task, machine in guard.restarts.items() if machine in refusing}
+        )
+        if refusing:
+            runs.workers().run(runs.plays, repetition.only)
+        return [each for each in shown if not (each.is_action and _task_of(each) in repetition.done)]
 
     def _while_drained(self, batch: RemovalBatch, earlier: Mapping[str, Mapping[str, str]]) -> set[str]:
         """Roll `batch` back between its `pre_tasks` and `post_tasks`, and return the hosts that have failed."""
@@ -162,6 +202,33 @@ class Rollback:
         amend(self._remover.ledger, self._run.name, unfinished=unfinished or None)
 
 
+def _task_of(removal: Removal) -> tuple[str, str]:
+    return removal.claim.host, stable_address(removal.claim.address)
+
+
+class _Repetition(Observer):
+    """The run that repeats the tasks that are `due`, by host and address. They still see the variables of the apply."""
+
+    def __init__(self, remover: Remover, due: Collection[tuple[str, str]]) -> None:
+        self._remover, self._due = remover, due
+        self.done: set[tuple[str, str]] = set()
+
+    def only(self, context: RunContext) -> RunContext:
+        options = replace(context.options, limit=HostNames(",".join(sorted({host for host, _ in self._due}))))
+        return replace(context, options=options, observer=self, targeted=self._leads_to_restart)
+
+    def _leads_to_restart(self, task: Task) -> bool:
+        own = stable_address(task.address)
+        return any((address + SEPARATOR).startswith(own + SEPARATOR) for _, address in self._due)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        del iterator
+        key = result.host, stable_address(task.address)
+        if key in self._due and result.changed and not result.failed:
+            self.done.add(key)
+            self._remover.print_line(f"Repeated the task '{task.titled(result.name or task.action)}' on {result.host}.")
+
+
 def _section_lines(name: str, pre: Sequence[TaskNeeds], post: Sequence[TaskNeeds]) -> Iterator[str]:
     if not (pre or post):
         yield f"The rolling play '{name}' has no pre_tasks or post_tasks."
@@ -179,7 +246,7 @@ def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Remo
     section = Section(play.post_tasks)
 
     def is_late(removal: Removal) -> bool:
-        return not removal.handlers and any(claim.address in section for claim in removal.entry.claims)
+        return not removal.notifications.handlers and any(claim.address in section for claim in removal.entry.claims)
 
     late: list[Removal] = []
     for group in by_machine(removal for removal in removals if removal.changes).values():
@@ -187,6 +254,8 @@ def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Remo
         for removal in filter(is_late, group):
             graph.hold_up(removal)
         late += (
-            removal for removal in group if is_late(removal) or (graph.waits_for(removal) and not removal.handlers)
+            removal
+            for removal in group
+            if is_late(removal) or (graph.waits_for(removal) and not removal.notifications.handlers)
         )
     return late
