@@ -113,7 +113,7 @@ ROOMS = {
     "removal": ("replacements", "orphans", "execute", "undo", "common"),
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "commands": ("doc", "doctor", "explain", "pull", "repl"),
-    "run": ("resume", "checks", "history_recording", "history"),
+    "run": ("resume", "pending_work", "checks", "history_recording", "history"),
     "tasks": ("ansible_core", "lookahead", "parallel", "hosts", "contract", "actions"),
     "transport": ("shipping", "connection"),
     "transport.connection": ("ssh", "openssh", "login", "containers", "become"),

@@ -22,7 +22,7 @@ from pyplay.ledger.secret_runs import with_secret_run, with_stack_checked
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.ledger.writer import Writer
-from pyplay.run.resume.pending_handlers import name_digest
+from pyplay.run.history.pending_work import name_digest
 
 HISTORY = {documents.RUN, documents.MOVES, documents.APPLIED}
 WITHOUT_HOSTS = {

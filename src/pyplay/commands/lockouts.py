@@ -14,7 +14,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.recording.controller.opening import open_ledger, uses_ledger
 from pyplay.report.shown import join_names
-from pyplay.run.history_recording.command import Remembering
+from pyplay.run.history_recording.command import CommandRecording
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -65,7 +65,7 @@ def _take_back(
     guard.begin_undo(plain_mode())
     name, project = project.run_id, _for_undo(project)
     console.write_note(f"Undoing run {name} on {join_names(sorted(guard.undoing))}, over the existing connection.\n")
-    with Remembering() as history, closing(open_ledger(project)) as ledger:
+    with CommandRecording() as history, closing(open_ledger(project)) as ledger:
         history.watch(project, console, "undo", ("undo", name))
         opened = open_lockout_undo(
             project, console, ledger, name, guard=guard, playbooks=playbooks, is_locked=is_locked

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.commands.loading import load
 from pyplay.lifecycle.modes import guard_mode, plain_mode
-from pyplay.run.history_recording.command import Remembering
+from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_project
 from pyplay.run.resume.tracking import tracked
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 def run(request: RunRequest, caller: Caller) -> int:
     """Run the playbooks of `request`, and return the exit code. Raises AuthorError."""
-    with Remembering() as history:
+    with CommandRecording() as history:
         history.expect(request, "run")
         project, console = open_project(request, caller)
         history.watch(project, console, "run")

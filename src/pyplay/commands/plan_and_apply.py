@@ -21,7 +21,7 @@ from pyplay.plan.file.overrides import request_of
 from pyplay.plan.render.approval import check_can_ask, is_approved
 from pyplay.plan.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.report.names import MACHINE_READABLE, select_reporters
-from pyplay.run.history_recording.command import Remembering
+from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_for_planning, open_project
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
@@ -86,7 +86,7 @@ class Planned(NamedTuple):
 
 def plan(request: PlanRequest, caller: Caller) -> Planned:
     """Make a plan. Raises AuthorError."""
-    with Remembering() as history:
+    with CommandRecording() as history:
         planned = _plan(request, caller, partial(history.watch, kind="plan"))
         history.planned(summary(planned.document), complete=planned.has_succeeded)
         return planned
@@ -154,7 +154,7 @@ def _make(project: Project, console: Console, early_locks: EarlyLocks | None = N
 
 def apply(request: ApplyRequest, caller: Caller) -> int:
     """Apply a plan, and return the exit code. A new plan is shown and needs approval. Raises AuthorError."""
-    with Remembering() as history:
+    with CommandRecording() as history:
         if request.run is None:
             path = request.plan_file or ""
             proposal, watch = restore(path), partial(history.watch, kind="apply", words=("apply", path))

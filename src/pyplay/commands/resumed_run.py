@@ -16,7 +16,7 @@ from pyplay.commands.plain_run import run_loaded, work_in_ledger
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.plan.file.overrides import absolute, request_of
 from pyplay.run.extra_vars import parse_extra_vars
-from pyplay.run.history_recording.command import remembered
+from pyplay.run.history_recording.command import recorded
 from pyplay.run.opening import open_for_planning, open_project, open_quietly
 from pyplay.run.resume import checkpoint_files, routes
 from pyplay.run.resume.checkpoint import open_file
@@ -114,7 +114,7 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
 
     console.remark(f"Resuming run {file.run_id} of {', '.join(project.request.playbooks)}")
     words, hosts = ("resume", file.run_id), _stopped_in(file, dry_run)
-    return remembered(
+    return recorded(
         project, console, "resume", lambda: run_loaded(project, console, playbooks, replaying), words, only=hosts
     )
 

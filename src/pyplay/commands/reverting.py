@@ -11,7 +11,7 @@ from pyplay.ledger.errors import LockedError
 from pyplay.plan.render.approval import check_can_ask
 from pyplay.recording.controller.opening import open_ledger
 from pyplay.removal.api import DECLINED
-from pyplay.run.history_recording.command import Remembering
+from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_quietly
 
 if TYPE_CHECKING:
@@ -27,12 +27,12 @@ if TYPE_CHECKING:
 @contextmanager
 def open_command(
     request: RunRequest, caller: Caller, command: str, *arguments: str, auto_approve: bool
-) -> Generator[tuple[Project, Console, Ledger, Remembering]]:
+) -> Generator[tuple[Project, Console, Ledger, CommandRecording]]:
     """Open the project, console, ledger and history for `command`. Fail first if approval cannot be asked for."""
     if not request.check and not auto_approve:
         check_can_ask(request.playbooks, "add --auto-approve, or use --check to preview the changes")
     project, console = open_quietly(request, caller)
-    with Remembering() as history, console.reporting(), closing(open_ledger(project)) as ledger:
+    with CommandRecording() as history, console.reporting(), closing(open_ledger(project)) as ledger:
         history.watch(project, console, command, (command, *arguments, *request.playbooks))
         project.check_limit()
         try:
@@ -42,7 +42,7 @@ def open_command(
             raise LockedError([replace(each, notes=notes) for each in error.diagnostics]) from error
 
 
-def end_command(history: Remembering, code: int) -> int:
+def end_command(history: CommandRecording, code: int) -> int:
     """Record in the history that the command has ended with the exit code `code`, and return that."""
     return history.ended(code, "declined" if code == DECLINED else "")
 

@@ -7,7 +7,6 @@ prune      `with_removals` adds the orphans to a plan, and `prune` removes them 
 """
 
 from pyplay.removal.destroy_operation import Destroying, open_destroy, refuse_stale
-from pyplay.removal.execute.notifying import needs_removed
 from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.orphans.trace import Trace
 from pyplay.removal.prune_plan import check_options, restricting_option, with_removals
@@ -19,7 +18,7 @@ from pyplay.removal.undo_operation import Undoing, open_lockout_undo, open_undo
 
 __all__ = [
     "DECLINED", "FAILED", "RESTORE_FILES_OPTION", "Destroying", "Remover", "TaskOutcome", "Trace", "Undoing",
-    "check_options", "name_suspects", "needs_removed", "open_destroy", "open_lockout_undo", "open_undo",
+    "check_options", "name_suspects", "open_destroy", "open_lockout_undo", "open_undo",
     "playbooks_of_run", "prune", "prune_batch", "refuse_stale", "remove_old_resources", "restricting_option",
     "with_removals",
 ]  # fmt: skip

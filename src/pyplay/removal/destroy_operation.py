@@ -207,10 +207,10 @@ class Destroying:
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")
         if not code and not request.only:
-            handlers.debts.drop_all(hosts)
+            handlers.other_work.drop_all(hosts)
             forget_rebuilt(remover.ledger, stack, hosts)
             forget_observed(remover.ledger, stack, hosts)
-        handlers.debts.report(hosts)
+        handlers.other_work.report(hosts)
         self.reverted_hosts = () if code else hosts
         return code or handlers.code
 

@@ -18,16 +18,16 @@ from pyplay.calls.direct_calls import OpenPlay
 from pyplay.ledger.runs import amend, read_run
 from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_machine, by_scope
 from pyplay.recording.controller.last_declared import LastWanted
-from pyplay.recording.controller.pending_handlers import stored_handlers
+from pyplay.recording.controller.pending_work import pending_store
 from pyplay.removal.common.batches import RemovalBatch, Schedule
 from pyplay.removal.common.dispositions import describe
 from pyplay.removal.common.needs import needs_of
 from pyplay.removal.common.order import in_order
 from pyplay.removal.common.selection import suspects_note, undo_command
-from pyplay.removal.execute.debts import RemovalDebts
 from pyplay.removal.execute.in_batches import in_batches
 from pyplay.removal.execute.notifying import RemovalHandlers, pending_of
 from pyplay.removal.execute.partial_runs import registered_names
+from pyplay.removal.execute.pending_work import RemovalWork
 from pyplay.removal.orphans.memberships import is_still_revoked
 from pyplay.removal.rolling_prune import reversible, with_pending
 from pyplay.report.shown import join_names
@@ -38,10 +38,10 @@ if TYPE_CHECKING:
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.resources.model import ResourceId
-    from pyplay.recording.controller.pending_handlers import PendingNotifications
     from pyplay.recording.controller.recorded_runs import Recording
     from pyplay.removal.execute.remover import Remover
-    from pyplay.run.resume.pending_handlers import ByHost
+    from pyplay.run.history.pending_work import ByHost
+    from pyplay.run.pending_work.tracker import PendingTracker
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.run import LoadedPlaybook
 
@@ -104,7 +104,7 @@ def _prune_after_plays(
             removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
         )
         if remover.done:
-            RemovalHandlers(remover, recording.stack, ()).debts.report(_changed_hosts(remover))
+            RemovalHandlers(remover, recording.stack, ()).other_work.report(_changed_hosts(remover))
         return tasks.code
     incomplete_by_scope = {
         removal.key.scope: removal.claim.host
@@ -133,7 +133,7 @@ def _prune_after_plays(
         else:
             code = carry_out(removals, {})
         handlers.report_pending()
-        handlers.debts.report(_changed_hosts(remover))
+        handlers.other_work.report(_changed_hosts(remover))
     return code
 
 
@@ -143,7 +143,7 @@ def prune_batch(
     batch: Batch,
     planned: Sequence[Removal],
     *,
-    pending: PendingNotifications,
+    pending: PendingTracker,
     before: Callable[[Sequence[Removal]], None],
 ) -> None:
     """Remove the `planned` orphans in the middle of an apply's `batch`, and add their handlers to its `pending` ones.
@@ -153,14 +153,15 @@ def prune_batch(
     recording.recorder.flush()  # a task may just have claimed an orphan
     removals = list(recheck_orphans(remover, planned, recording.run))
 
-    # Record the debts and handlers before the removals, so that a crash cannot lose them.
-    stored = stored_handlers(remover.project, remover.console, remover.ledger, recording.stack)
-    keep_debts_of = RemovalDebts(remover, recording.stack, stored, recording.run).owe(removals)
-    stored.save({})
+    # Record the pending work before the removals, so that a crash cannot lose it. The loads get a store of
+    # their own, because the apply clears all the loads that its store knows when a host finishes.
+    store = pending_store(remover.project, remover.console, remover.ledger, recording.stack)
+    keep_work_of = RemovalWork(remover, recording.stack, store, recording.run).add(removals)
+    store.save()
     changed = registered_names(remover.project, [claim for removal in removals for claim in removal.claims])
     for host, handlers in pending_of(removals, batch.rollout, {}).items():
-        pending.add_removed(host, handlers, (name for own_host, name in changed if own_host == host))
-    pending.write()
+        pending.carry_over_new(host, handlers.values(), (name for own_host, name in changed if own_host == host))
+    pending.save()
 
     done_before = len(remover.done)
     batch.context.reporter.caught_up()
@@ -178,8 +179,8 @@ def prune_batch(
         remover.open_play = None
     done = remover.done[done_before:]
     recording.recorder.changed += len(done)
-    keep_debts_of(done)
-    stored.save({})
+    keep_work_of(done)
+    store.save()
     for host in dict.fromkeys(removal.claim.host for removal in done):
         names = [describe(each.entry) for each in done if each.claim.host == host and not each.is_implied]
         remover.print_line(f"Pruned on {host}: {join_names(names)}.")

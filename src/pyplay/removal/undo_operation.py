@@ -16,7 +16,7 @@ from pyplay.calls.login_guard import LoginGuard
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import RunRecord, amend, holders_of_running, moves_since
 from pyplay.plan.model.removals import Disposition, Orphans, Removal
-from pyplay.recording.controller.debts import loaded_tasks
+from pyplay.recording.controller.pending_work import loaded_tasks
 from pyplay.recording.controller.rollouts import rollouts_of
 from pyplay.recording.controller.undone_runs import (
     record_restored,
@@ -57,7 +57,7 @@ from pyplay.removal.undo.observed import without_restored
 from pyplay.removal.undo.renames import also_claimed_at, earlier_addresses
 from pyplay.removal.undo.undoing import RunUndo, not_undone
 from pyplay.report.shown import join_names
-from pyplay.run.resume.pending_handlers import task_key
+from pyplay.run.history.pending_work import task_key
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
@@ -169,10 +169,10 @@ class Undoing:
         self._removals = with_actions(probed, undoing=True)
         self._handlers = RemovalHandlers(remover, stack, playbooks)
         self._handlers.put_back = put_back
-        self._handlers.debts.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
+        self._handlers.other_work.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
         if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
-            self._handlers.debts.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
-        self._owe_loads_to_earlier_tasks()
+            self._handlers.other_work.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
+        self._add_loads_of_earlier_tasks()
         self._handlers.runs.undone = self._claims
         pending = self._handlers.pending_for(self._claims)
         self._pending = sorted({task.host for task in pending})
@@ -227,12 +227,14 @@ class Undoing:
             }
         )
 
-    def _owe_loads_to_earlier_tasks(self) -> None:
+    def _add_loads_of_earlier_tasks(self) -> None:
         """See to it that a reverted change is loaded again, even if the next apply takes its task's rename back."""
         handlers = self._handlers
         renamed = earlier_addresses(self._run.name, self._removals, self._changes.claims_before)
-        earlier = {address: olds for address, olds in renamed.items() if task_key(address) in handlers.debts.loaded}
-        handlers.debts.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
+        earlier = {
+            address: olds for address, olds in renamed.items() if task_key(address) in handlers.other_work.loaded
+        }
+        handlers.other_work.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
         handlers.put_back = [also_claimed_at(each, earlier) for each in handlers.put_back]
         self._removals = [also_claimed_at(each, earlier) for each in self._removals]
 
@@ -332,8 +334,8 @@ class Undoing:
             shown = self._rollback.repeat_restarts(self._shown)
             remover.report_left(not_undone(shown))
             if self._run.loaded is not None:
-                self._handlers.debts.end_unloaded((*remover.done, *self._handlers.put_back))
-            self._handlers.debts.report(hosts)
+                self._handlers.other_work.end_unloaded((*remover.done, *self._handlers.put_back))
+            self._handlers.other_work.report(hosts)
         for line in self._cut_off_lines():
             remover.print_line(line)
         code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))

@@ -16,7 +16,7 @@ from pyplay.run.history.identity import inventory_name
 from pyplay.run.history.selections import selections
 from pyplay.run.history.sharing import reading_shared
 from pyplay.run.history.status import StatusFilter, fleet_status, has_workspace, unknown_playbooks
-from pyplay.run.history_recording.command import remember_findings
+from pyplay.run.history_recording.command import record_findings
 
 if TYPE_CHECKING:
     import sqlite3
@@ -104,7 +104,7 @@ def retire(project: Project, console: Console, wanted: StatusFilter) -> list[Doc
     if not (project.options.limit or wanted.states):  # nor are these playbooks expected on the hosts that come later
         playbooks = {(finding.project, finding.playbook) for finding in findings}
         findings += [Finding(*name, "", project.identities.of_inventory, EXPECTS, "", 0) for name in playbooks]
-    if not remember_findings(project, console, "retire", findings, ("status", *wanted.playbooks, "--retire")):
+    if not record_findings(project, console, "retire", findings, ("status", *wanted.playbooks, "--retire")):
         hint = "check the setting `history`, and that the state directory can be written"
         raise AuthorError.of("retire", "nothing was retired, because the history cannot record it", help=hint)
     return rows

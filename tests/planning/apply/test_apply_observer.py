@@ -11,7 +11,7 @@ from pyplay.language.variables.store import Store
 from pyplay.ledger.model import WATCHES
 from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.replacements import Replacement
-from pyplay.plan.model.steps import Expectation, HostPlan, HostStatus, Plan, Transfer
+from pyplay.plan.model.steps import Ending, Expectation, HostPlan, HostStatus, Outlook, Plan, TaskKeywords, Transfer
 from pyplay.planning.controller.apply.apply_observer import (
     ApplyObserver,
     _is_performed_action,
@@ -42,8 +42,8 @@ def synced(sent="", deleted="", **more):
         (step(EDITED), [], ["~ path /a"]),
         (step(EDITED), [step(KEPT)], ["~ path /a"]),
         (step(EDITED, private=True), [], ["~ path (hidden by no_log)"]),
-        (step(EDITED), [step(verdict="undecided", preview=(EDITED,))], []),
-        (step(EDITED), [step(verdict="undecided", preview=(KEPT,))], ["~ path /a"]),
+        (step(EDITED), [step(verdict="undecided", outlook=Outlook(preview=(EDITED,)))], []),
+        (step(EDITED), [step(verdict="undecided", outlook=Outlook(preview=(KEPT,)))], ["~ path /a"]),
         (step(EDITED), [step(resource(OLD, OLD, unknown=("content",)))], []),
         (step(EDITED), [step(KEPT, replacement=Replacement())], []),
         (step(EDITED), [step(KEPT, replacement=Replacement(sure=False))], ["~ path /a"]),
@@ -52,7 +52,7 @@ def synced(sent="", deleted="", **more):
         (step(REMOVED), [step(KEPT, settled=False)], ["- path /a"]),
         (step(REMOVED), [step(resource(), settled=False)], []),
         (step(EDITED), [step(KEPT, settled=False, verdict="undecided")], ["~ path /a"]),
-        (step(EDITED), [step(KEPT, settled=False, expected=Expectation.UNCHANGED)], ["~ path /a"]),
+        (step(EDITED), [step(KEPT, settled=False, outlook=Outlook(expected=Expectation.UNCHANGED))], ["~ path /a"]),
         # What comes with a change that was shown.
         (step(PARENT, INNER), [step(INNER)], []),
         (step(PARENT, INNER), [], ["+ path /d", "+ path /d/f"]),
@@ -66,7 +66,7 @@ def synced(sent="", deleted="", **more):
         (COMMAND, [step(EDITED)], []),
         (COMMAND, [step(verdict="undecided")], ["! command"]),
         (COMMAND, [step(verdict="undecided", harmless=True)], []),
-        (COMMAND, [step(verdict="undecided", expected=Expectation.RUNS)], []),
+        (COMMAND, [step(verdict="undecided", outlook=Outlook(expected=Expectation.RUNS))], []),
         (COMMAND, [step(verdict="read")], []),
         # rsync.
         (synced("ab", "xy"), [synced("a", "x")], ["- path /d/y", "~ 1 file sent to /d"]),
@@ -124,8 +124,8 @@ JUDGED = "{copy: {}, changed_when: false}"
         ("copy:", result(step(), changed=True), True),
         ("copy:", result(step(), failed=True), True),
         ("copy:", result(step(), unreachable=True), True),
-        ("copy:", result(step(inert=True), failed=True), False),
-        ("copy:", result(step(inert=True), failed=True, in_doubt=True), True),
+        ("copy:", result(step(ending=Ending(inert=True)), failed=True), False),
+        ("copy:", result(step(ending=Ending(inert=True)), failed=True, in_doubt=True), True),
         ("command:", result(COMMAND), True),
         (JUDGED, result(step()), True),
         (JUDGED, result(step(), skipped=True), False),
@@ -186,7 +186,7 @@ FAILED_TRIGGER = step(verdict="failure", address="a trigger")
     ("copy:", [step(KEPT), step(EDITED)], True),
     ("copy:", [step()], True),
     ("copy:", [step(KEPT, settled=False)], True),
-    ("copy:", [step(KEPT, handler=True)], True),
+    ("copy:", [step(KEPT, keywords=TaskKeywords(handler=True))], True),
     ("copy:", [step(KEPT, open_ended=True)], True),
     ("copy:", [step(KEPT, replacement=Replacement())], True),
     ("{copy: {}, until: x}", [step(KEPT)], True),
@@ -200,8 +200,8 @@ def test_a_task_without_an_answer_uses_up_the_plan_unless_it_could_change_nothin
     assert not applier.may_have_acted
     applier.rounds(None, task_at_a(task), [Round(7, ("h",), 0)])
     assert applier.may_have_acted == has_acted
-    assert after(applier, result(step(inert=True), in_doubt=True), task=task).may_have_acted == has_acted
-    assert not after(applier, result(step(inert=True)), task=task).may_have_acted
+    assert after(applier, result(step(ending=Ending(inert=True)), in_doubt=True), task=task).may_have_acted == has_acted
+    assert not after(applier, result(step(ending=Ending(inert=True))), task=task).may_have_acted
 
 
 @pytest.mark.parametrize(("begun", "has_acted"), [(0, False), (1, True), (None, True)])

@@ -21,7 +21,7 @@ from pyplay.cli.edge import run_command
 from pyplay.run.history.origin import playbook_identity
 from pyplay.run.history.queries import later_changes
 from pyplay.run.history.schema import MIGRATIONS
-from pyplay.run.history_recording.command import remember_findings
+from pyplay.run.history_recording.command import record_findings
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
 from pyplay.run.status_notes import of_drift
@@ -512,7 +512,7 @@ def test_a_host_that_drift_cannot_reach_is_unreachable_until_it_can(pyplay, rows
     project, console = open_quietly(RunRequest(inventory=["hosts"]), Caller())
     report = {"status": "unreachable", "stacks": ["site.yml"], "drifted": []}
     document = {"hosts": {"a": report}, "accepted": False, "complete": False}
-    remember_findings(project, console, "drift", of_drift(project, document, ["a"], {}))
+    record_findings(project, console, "drift", of_drift(project, document, ["a"], {}))
     assert states(rows(*RUN)) == {"a": "unreachable"}
     pyplay("drift", "-i", "hosts")
     assert states(rows(*RUN)) == {"a": "ok"}

@@ -55,7 +55,7 @@ def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
     from pyplay.commands.plain_run import mode_of, observing_of  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.run import adhoc, opening  # noqa: PLC0415
-    from pyplay.run.history_recording.command import remembered  # noqa: PLC0415
+    from pyplay.run.history_recording.command import recorded  # noqa: PLC0415
 
     reporters = partial(adhoc.reporters, one_line=params["one_line"])
     project, console = opening.open_project(o.request(params), o.caller(params), choose_reporters=reporters)
@@ -63,6 +63,6 @@ def command(**params: Any) -> int:
         with console.reporting():
             console.write(adhoc.list_hosts(project, params["pattern"]))
         return 0
-    return remembered(
+    return recorded(
         project, console, "adhoc", lambda: adhoc.run(project, console, mode_of(project), observing_of(project))
     )

@@ -52,13 +52,13 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     """Find and show the drift that a command's options select, and return the exit code."""
     from pyplay.commands.drift import masked_drift, owners_of_stacks  # noqa: PLC0415  # --help needs none of it
     from pyplay.language.inventory.patterns import select_names  # noqa: PLC0415
-    from pyplay.run.history_recording.command import Remembering  # noqa: PLC0415
+    from pyplay.run.history_recording.command import CommandRecording  # noqa: PLC0415
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
     from pyplay.run.status_notes import of_drift  # noqa: PLC0415
 
     output_format = format_of(params)
     project, console = open_quietly(o.request(params), o.caller(params))
-    with Remembering() as history, console.reporting():
+    with CommandRecording() as history, console.reporting():
         history.watch(project, console, "drift")
         document = masked_drift(project, accepts=accepts, diffs=not params["no_diff"])
         hosts = select_names(project.inventory, "all", limit=project.options.limit)

@@ -33,7 +33,7 @@ from pyplay.recording.controller.opening import check_workspace, open_ledger
 from pyplay.recording.edit import editing
 from pyplay.report.shown import one_line
 from pyplay.run.history.queries import Document, with_run_keys
-from pyplay.run.history_recording.command import remember_findings
+from pyplay.run.history_recording.command import record_findings
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import REQUEST_FIELDS
 from pyplay.run.status_notes import of_moves
@@ -197,7 +197,7 @@ def move(project: Project, ledger: Ledger, *, old: str, new: str) -> None:
     editing.move(project, ledger, old, new)
     if findings := [*of_moves(project, [move_of(old, new)])]:
         reopened = open_quietly(project.request, project.caller, earlier=project)
-        remember_findings(*reopened, "move", findings, ("ledger", "mv", old, new))
+        record_findings(*reopened, "move", findings, ("ledger", "mv", old, new))
     _print_line(f"Moved {old} to {new}")
 
 

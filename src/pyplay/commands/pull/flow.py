@@ -21,7 +21,7 @@ from pyplay.commands.pull.checkout import check_out
 from pyplay.commands.pull.own_work import check_remote_has_all
 from pyplay.language.inventory.patterns import HostNames, split_pattern
 from pyplay.run.history.findings import IDLE, UPDATE, Finding
-from pyplay.run.history_recording.command import Remembering, remember_findings
+from pyplay.run.history_recording.command import CommandRecording, record_findings
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
 
@@ -267,11 +267,11 @@ class Updates:
 
             if findings := [each._replace(aspect=IDLE) for each in last_successes(str(self.checkout), playbooks)]:
                 opened = open_quietly(RunRequest(playbooks=playbooks), self.caller)
-                remember_findings(*opened, "idle", findings, ("pull", *playbooks))
+                record_findings(*opened, "idle", findings, ("pull", *playbooks))
 
     def _record(self, summary: str, *, has_failed: bool) -> None:
         # The checkout's `ansible.cfg` may name the shared history.
-        with chdir(self.checkout if self.checkout.is_dir() else "."), Remembering() as run:
+        with chdir(self.checkout if self.checkout.is_dir() else "."), CommandRecording() as run:
             run.watch(*open_quietly(RunRequest(), self.caller), "pull")
             run.planned(summary, complete=not has_failed)
             run.note(

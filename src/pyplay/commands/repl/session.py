@@ -16,7 +16,7 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.report.shown import printable
 from pyplay.run import adhoc
 from pyplay.run.adhoc import locating_errors
-from pyplay.run.history_recording.command import remembered
+from pyplay.run.history_recording.command import recorded
 from pyplay.run.runs import run_playbooks
 from pyplay.scheduler.failed_hosts import FailedHosts
 from pyplay.scheduler.run import PlaybookRun
@@ -62,7 +62,7 @@ class Session:
             yield context
 
         project, console = self.project, self.console
-        remembered(
+        recorded(
             project,
             console,
             "console",

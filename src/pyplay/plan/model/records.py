@@ -36,7 +36,7 @@ from pyplay.plan.model.steps import (
     Verdict,
     Versions,
 )
-from pyplay.run.history.owed import Debt, Owing
+from pyplay.run.history.pending_work import PendingKind, PendingWork
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -69,8 +69,8 @@ RECORDS: Mapping[str, type] = {
     "change": Change,
     "checkout": Checkout,
     "claim": Claim,
-    "debt": Debt,
-    "debt-kind": Owing,
+    "debt": PendingWork,
+    "debt-kind": PendingKind,
     "disposition": Disposition,
     "entry": LedgerEntry,
     "entry-key": Key,
@@ -115,6 +115,7 @@ PARTS: Mapping[type, Mapping[str, type]] = {
 """The fields that only group other fields. Plan files store their members as fields of the record itself."""
 
 STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {
+    Plan: {"pending_handlers": "owed", "pending_work": "debts"},
     Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours"},
     ShownValues: {"arguments": "shown_arguments", "keywords": "shown_keywords"},
     Step: {"irreversible": "lasting", "may_write": "unseen"},

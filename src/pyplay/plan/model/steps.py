@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.plan.model.checkout import Checkout
     from pyplay.plan.model.replacements import Replacement
-    from pyplay.run.history.owed import Debt
+    from pyplay.run.history.pending_work import PendingWork
 
 
 WHOLE_TASK = -1
@@ -433,8 +433,8 @@ class Plan:
         hosts: The steps of each host.
         ledger: The state of the ledger that the plan is based on, if there is a ledger.
         orphans: What happens to the recorded resources that no task manages any more.
-        owed: By host, the handlers that an earlier apply notified but did not run.
-        debts: By host, what else it is owed.
+        pending_handlers: By host, the `stored_form` of the handlers that an earlier run notified but did not run.
+        pending_work: By host, the other work that earlier runs left pending.
         undecided_plays: For each play whose hosts are not known, its address and the reason.
         unknown_variables: By the address of a `set_fact`, the variables whose values the plan did not know on some
             host. None in a plan file that does not record them.
@@ -447,8 +447,8 @@ class Plan:
     hosts: Mapping[str, HostPlan]
     ledger: Basis | None = None
     orphans: Orphans = field(default_factory=Orphans)
-    owed: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, Any])
-    debts: Mapping[str, tuple[Debt, ...]] = field(default_factory=dict[str, Any])
+    pending_handlers: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, Any])
+    pending_work: Mapping[str, tuple[PendingWork, ...]] = field(default_factory=dict[str, Any])
     undecided_plays: Mapping[str, str] = field(default_factory=dict[str, str])
     unknown_variables: Mapping[str, tuple[str, ...]] | None = None
     locations: Mapping[str, str] = field(default_factory=dict[str, str])

@@ -29,7 +29,7 @@ from pyplay.plan.model.values import may_become
 from pyplay.plan.render.arguments import ShownArguments
 from pyplay.plan.render.overview import overview_document
 from pyplay.plan.render.private_files import counted, private_steps
-from pyplay.plan.render.removals_document import orphans_document, owed_document, removal_document
+from pyplay.plan.render.removals_document import orphans_document, pending_work_document, removal_document
 from pyplay.plan.render.secret_diffs import file_names
 from pyplay.report.masking import mask_texts
 from pyplay.report.old_text import Writer
@@ -71,7 +71,9 @@ def document_of(
         "has_work": plan.has_work,
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
-        **_if_set(unreached=hide(list(plan.unreached)), owed=mask_texts(owed_document(plan.debts), hide)),
+        **_if_set(
+            unreached=hide(list(plan.unreached)), owed=mask_texts(pending_work_document(plan.pending_work), hide)
+        ),
         **{name: mask_texts(value, hide) for name, value in overview_document(plan.overview).items() if value},
         "orphans": orphans_document(plan.orphans, hide, diff_text, shows_private=shows_private),
         "groups": groups,

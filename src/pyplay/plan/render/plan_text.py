@@ -15,7 +15,7 @@ from pyplay.plan.render.lines import INDENT
 from pyplay.plan.render.merging import HostLines
 from pyplay.plan.render.overview import overview_lines
 from pyplay.plan.render.quiet_steps import shown_totals, step_totals
-from pyplay.plan.render.removals_text import cause_lines, owed_lines, totals_text, write_removals
+from pyplay.plan.render.removals_text import cause_lines, pending_work_lines, totals_text, write_removals
 from pyplay.plan.render.sections import Sections
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
@@ -73,7 +73,9 @@ class PlanText:
         for line in _advice_lines(all_steps if lists_undecided else steps):
             self._output.line(line)
         table = _role_table(document) if sections.is_long else []
-        causes = owed_lines(document.get("owed", ())) + cause_lines(self._output, orphans, is_probed=orphans["prunes"])
+        causes = pending_work_lines(document.get("owed", ())) + cause_lines(
+            self._output, orphans, is_probed=orphans["prunes"]
+        )
         return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
     def _write_legend(self, sections: Sections, document: JsonObject) -> None:

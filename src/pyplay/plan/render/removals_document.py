@@ -19,7 +19,7 @@ from pyplay.report.masking import mask_texts
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from pyplay.run.history.owed import Debt
+    from pyplay.run.history.pending_work import PendingWork
 
 _SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
@@ -74,12 +74,12 @@ def orphans_document(
     }
 
 
-def owed_document(debts: Mapping[str, Sequence[Debt]]) -> list[dict[str, Any]]:
-    """Return the document of `debts`, which are by host. Hosts that are owed the same are named together."""
+def pending_work_document(pending: Mapping[str, Sequence[PendingWork]]) -> list[dict[str, Any]]:
+    """Return the document of the `pending` work, which is by host. Hosts with the same work are named together."""
     hosts: defaultdict[tuple[str, str], dict[str, None]] = defaultdict(dict)
-    for host, owed in debts.items():
-        for debt in owed:
-            hosts[debt.kind.value, debt.text][str(host)] = None
+    for host, of_host in pending.items():
+        for work in of_host:
+            hosts[work.kind.value, work.text][str(host)] = None
     return [{"kind": kind, "text": text, "hosts": list(names)} for (kind, text), names in hosts.items()]
 
 

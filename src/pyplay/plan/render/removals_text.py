@@ -3,7 +3,7 @@
 The user approves from this text. So each removal, such as `- path /etc/motd`, also gives its reason, and a kept
 resource gets the command line that removes it, if there is one.
 
-`cause_lines` and `owed_lines` give the lines that come before a plan's summary.
+`cause_lines` and `pending_work_lines` give the lines that come before a plan's summary.
 """
 
 from __future__ import annotations
@@ -88,9 +88,9 @@ def write_removals(output: Output, document: JsonObject, heading: str = "", *, i
         output.line(one_line(note))
 
 
-def owed_lines(owed: Sequence[JsonObject]) -> list[str]:
-    """Return a line for each debt in an `owed_document`."""
-    return [one_line(f"On {join_names(each['hosts'])}, {each['text']}.") for each in owed]
+def pending_work_lines(pending: Sequence[JsonObject]) -> list[str]:
+    """Return a line for each item of a `pending_work_document`."""
+    return [one_line(f"On {join_names(each['hosts'])}, {each['text']}.") for each in pending]
 
 
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.host_records import Edit, HostRecord, LastChange, edit_records, records_by_host
 from pyplay.plan.model.basis import planned_hosts
-from pyplay.run.resume.pending_handlers import task_key
+from pyplay.run.history.pending_work import task_key
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping

@@ -14,37 +14,33 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
-from pyplay.ledger.documents import update
+from pyplay.ledger.documents import PENDING, update
 from pyplay.ledger.locks import running_elsewhere
 from pyplay.ledger.model import Document, Holder, Transaction
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.runs import read_runs
 from pyplay.ledger.selection import Fetched, Selection
-from pyplay.run.history.pending_work import DIGEST_LENGTH, PendingKind, PendingWork, name_digest
+from pyplay.run.history.pending_work import PendingKind, PendingWork, name_digest
 from pyplay.run.pending_work.store import PendingStore
-from pyplay.run.stack_names import declared_moves, playbooks_of_command
+from pyplay.run.stack_names import playbooks_of_command
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
     from contextlib import AbstractContextManager
 
     from pyplay.calls.direct_mode import DirectAccess
-    from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
-PENDING = "owed"
-"""The kind of the ledger's documents that hold pending work. There is one document per stack and host.
-
-It maps the `key` of each `PendingWork` to its `value`. Since schema 5, the key is followed by a newline and the marks
-that say on which host the work is pending, since several inventories may have a host of that name (see
-`HostIdentities.owes`).
-"""
-
 
 class LedgerWork:
-    """The `LedgerBackend` in the ledger and stack that `opening` yields. Its methods raise LedgerError."""
+    """The `LedgerBackend` in the ledger and stack that `opening` yields. Its methods raise LedgerError.
+
+    Each stack and host has a document, which maps the `key` of each `PendingWork` to its `value`. Since schema 5, the
+    key is followed by a newline and the marks that say on which host the work is pending, since several inventories may
+    have a host of that name (see `HostIdentities.owes`).
+    """
 
     def __init__(self, project: Project, opening: Callable[[], AbstractContextManager[tuple[Ledger, str]]]) -> None:
         self._project = project
@@ -59,10 +55,6 @@ class LedgerWork:
     def _bodies(self) -> dict[str, dict[str, str]]:
         return self._read()
 
-    @cached_property
-    def _moves(self) -> list[Move]:
-        return [*declared_moves(self._project)]
-
     def _read(self) -> dict[str, dict[str, str]]:
         with self._opening() as (ledger, stack):
             return self._read_from(ledger, stack)
@@ -70,9 +62,7 @@ class LedgerWork:
     def _read_from(self, ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
         """Return the bodies of the documents of `stack`, by host. A document is named by stack digest and host."""
         prefix = name_digest(stack)
-        documents = ledger.documents(PENDING, "" if self._moves else prefix)  # a move may bring in another stack's
-        bodies = _moved(documents, self._moves)
-        by_host = {name.removeprefix(prefix): body for name, body in bodies.items() if name.startswith(prefix)}
+        by_host = {each.name.removeprefix(prefix): each.body for each in ledger.documents(PENDING, prefix)}
         # A running apply records each action as cut off until it answers, and it runs its own handlers.
         holders = running_elsewhere(ledger, by_host) if by_host else {}
         self.running = {host: holder for host, holder in holders.items() if holder.stack == stack}
@@ -119,7 +109,6 @@ class LedgerWork:
 
     def _write(self) -> None:
         with self._opening() as (ledger, stack):
-            move_pending(ledger, self._moves)
             changes = {(PENDING, name_digest(stack) + host): each for host, each in self._unsaved.items()}
             # An apply writes after many tasks. What it wrote last need not be read: a wrong version is a conflict.
             known = Fetched({}, {}, self._written) if changes.keys() <= self._written.keys() else None
@@ -201,38 +190,6 @@ def discard_ended_units(project: Project, ledger: Ledger, store: PendingStore, h
     for host, work in pending.items():
         for unit in ended.intersection(work):
             store.discard(host, unit)
-
-
-def move_pending(ledger: Ledger, moves: Sequence[Move]) -> None:
-    """Let the pending work follow the renames of its stacks and hosts. Raises LedgerError."""
-
-    def transaction() -> Transaction:
-        old = {document.name: document for document in ledger.documents(PENDING)}
-        new = _moved(old.values(), moves)
-        changed: list[Document] = []
-        for name in old.keys() | new.keys():
-            document = old.get(name) or ledger.document(PENDING, name)
-            if document.body != new.get(name):
-                changed.append(replace(document, body=new.get(name)))
-        return _writing(changed)
-
-    if moves:
-        update(ledger, transaction)
-
-
-def _moved(documents: Iterable[Document], moves: Sequence[Move]) -> dict[str, dict[str, str]]:
-    """Return the bodies of `documents` by the names that they have after `moves`."""
-    bodies: dict[str, dict[str, str]] = {}
-    for document in documents:
-        stack = document.name[:DIGEST_LENGTH]
-        host = document.name[DIGEST_LENGTH:]
-        for kind, old, new in moves:
-            if kind == "stack" and stack == name_digest(old):
-                stack = name_digest(new)
-            elif kind == "host" and host == old:
-                host = new
-        bodies.setdefault(stack + host, {}).update(document.body)
-    return bodies
 
 
 def _changed(body: dict[str, str] | None, changes: dict[str, str | None]) -> dict[str, str]:

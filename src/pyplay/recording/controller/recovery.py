@@ -20,7 +20,8 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import locks_of_others
-from pyplay.recording.controller.pending_handlers import in_ledger, notifications
+from pyplay.recording.controller.pending_work import in_ledger
+from pyplay.run.history.pending_work import notification_work
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -60,8 +61,8 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
             # The handlers come first, since only the intents know of them.
             for claim in intents.notifying_claims(ledger, scope, state.observed, run_names):
                 pending = in_ledger(project, ledger, claim.stack)
-                for key, notifier in notifications(claim.notify, claim.address).items():
-                    pending.put(claim.host, key, notifier)
+                for name in claim.notify:
+                    pending.put(claim.host, notification_work(name, claim.address))
                 pending.save()
             intents.resolve(ledger, scope, state.observed, run_names)
 

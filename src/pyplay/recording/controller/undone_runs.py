@@ -13,7 +13,7 @@ from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.runs import amend, moves_since, read_runs
 from pyplay.recording.controller.read_records import restricted_to
-from pyplay.run.resume.pending_handlers import task_key
+from pyplay.run.history.pending_work import task_key
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -169,16 +169,16 @@ class ItemRecorder:
         return Verdict.NONE
 
     def _only_owes_change(self) -> bool:
-        """Whether the item has changed nothing, but must say `changed` because of a debt (see `debts`)."""
+        """Whether the item has changed nothing, but must say `changed` because its load is pending."""
         item = self.item
         view = self.ledger_view
-        # `view.loads` has the items with such a debt. Only a task with `register` can tell others that it has changed.
+        # `view.loads` has the items that have one. Only a task with `register` can tell others that it has changed.
         if view is None or not view.loads or not item.task.register or any(each.changes for each in self.resources):
             return False
         return view.owes_change(item.host, item.task.address, self.claimant.key())
 
     def with_owed_change(self, answer: Result) -> Result:
-        """Return the `answer` of the item's action, as a change if one is owed."""
+        """Return the `answer` of the item's action, as a change if its load is pending."""
         has_succeeded = not (answer.get("failed") or answer.get("skipped") or answer.get("unreachable"))
         if has_succeeded and self._only_owes_change():
             return {**answer, "changed": True}

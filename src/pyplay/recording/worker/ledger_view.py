@@ -74,7 +74,7 @@ class LedgerView:
         self.signs_steps = (
             False  # in a plan, whether steps need their signatures (see `planning.worker.predict.signatures`)
         )
-        self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `debts.load_debt`)
+        self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `load_work`)
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
 
         # What this worker has learned.
@@ -112,10 +112,10 @@ class LedgerView:
         return self._recorded_answers.resources_of(machine, claimant, args)
 
     def owes_change(self, host: str, address: str, item: str | None = None) -> bool:
-        """Whether the task at `address` must say `changed` because of a debt: for `item`, or else for any item."""
+        """Whether the task at `address` must say `changed` for a pending load: for `item`, or else for any item."""
         if not (subjects := self.loads.get(host)):
             return False
-        from pyplay.run.resume.pending_handlers import name_digest, task_key  # noqa: PLC0415  # only with such a debt
+        from pyplay.run.history.pending_work import name_digest, task_key  # noqa: PLC0415  # rarely needed
 
         if item is not None:
             return task_key(address) + name_digest(item) in subjects

@@ -15,8 +15,7 @@ from pyplay.language.templating.scope import MISSING
 from pyplay.removal.execute.partial_runs import OnHosts
 from pyplay.report.shown import join_names
 from pyplay.run.dependencies import analyses_of
-from pyplay.run.resume.pending_handlers import handler_key
-from pyplay.run.resume.pending_store import NOTIFY
+from pyplay.run.history.pending_work import PendingKind, handler_key
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
 from pyplay.scheduler.graph_run.targets import TaskNeeds
@@ -26,6 +25,7 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.removal.execute.partial_runs import PartialRuns
+    from pyplay.run.history.pending_work import ByHost
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.graph.profiles import Profiles
@@ -45,11 +45,9 @@ class Rehearsal(Observer):
     _batch: Batch
     _profiles: Profiles
 
-    def __init__(
-        self, runs: PartialRuns, due: Mapping[str, Collection[str]], drained: Mapping[str, Collection[str]]
-    ) -> None:
+    def __init__(self, runs: PartialRuns, due: ByHost, drained: Mapping[str, Collection[str]]) -> None:
         self._runs = runs
-        self._unfound = {host: set(keys) for host, keys in due.items()}
+        self._unfound = {host: dict(handlers) for host, handlers in due.items()}
         self._unvisited = {play: set(hosts) for play, hosts in drained.items()}
         self._plays = [replace(play, serial=(), max_fail_percentage=None) for play in runs.plays]
         self._analyses = analyses_of(runs.project, self._plays)
@@ -90,8 +88,8 @@ class Rehearsal(Observer):
         if code:
             return
         runs.prepared.update(hosts)
-        for host, keys in self._unfound.items():
-            for name in (key.removeprefix(NOTIFY) for key in sorted(keys) if key.startswith(NOTIFY)):
+        for host, unfound in self._unfound.items():
+            for name in sorted(work.name for work in unfound.values() if work.kind is PendingKind.NOTIFICATION):
                 self.warnings[f"the playbook has no handler '{name}', so the handler remains pending"].append(host)
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
@@ -135,13 +133,13 @@ class Rehearsal(Observer):
 
     def _due_handlers(self, host: str) -> list[Task]:
         """Return the play's handlers that are due on `host`, and count them as found."""
-        handlers, keys = self._batch.handlers, self._unfound.get(host, set[str]())
+        handlers, unfound = self._batch.handlers, self._unfound.get(host, {})
         all_handlers = tasks_of([handlers.block])
         due: set[Task] = set()
-        for key in list(keys):
+        for key, work in list(unfound.items()):
             by_key = (handler for handler in all_handlers if handler_key(handler) == key)
-            if found := set(handlers.find(key.removeprefix(NOTIFY)) if key.startswith(NOTIFY) else by_key):
-                keys.remove(key)
+            if found := set(handlers.find(work.name) if work.kind is PendingKind.NOTIFICATION else by_key):
+                del unfound[key]
                 due |= found
         return [handler for handler in all_handlers if handler in due]
 

@@ -26,24 +26,17 @@ from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.plan.model.removals import Disposition, Removal
-from pyplay.recording.controller.pending_handlers import PendingNotifications, stored_handlers
+from pyplay.recording.controller.pending_work import pending_store
 from pyplay.removal.common.batches import HostTask
 from pyplay.removal.common.needs import is_unit_file, new_service_state
 from pyplay.removal.common.order import Graph
-from pyplay.removal.execute.debts import RemovalDebts
 from pyplay.removal.execute.in_batches import in_batches
 from pyplay.removal.execute.partial_runs import PartialRuns
+from pyplay.removal.execute.pending_work import RemovalWork
 from pyplay.removal.execute.remover import FAILED
+from pyplay.run.history.pending_work import name_digest, notification_work, task_key
+from pyplay.run.pending_work.tracker import PendingTracker, with_removed
 from pyplay.run.project import Project
-from pyplay.run.resume.pending_handlers import (
-    _fails_at_removed,  # pyright: ignore[reportPrivateUsage]
-    handler_key,
-    in_play,
-    task_key,
-    with_removed,
-)
-from pyplay.run.resume.pending_store import NOTIFY
-from pyplay.scheduler.state import Phase
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -55,7 +48,7 @@ if TYPE_CHECKING:
     from pyplay.removal.common.batches import RemovalBatch
     from pyplay.removal.execute.in_batches import CarryOut
     from pyplay.removal.execute.remover import Remover
-    from pyplay.run.resume.pending_handlers import ByHost
+    from pyplay.run.history.pending_work import ByHost, PendingWork
     from pyplay.scheduler.handlers import Handlers
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.rollout import Rollout
@@ -152,22 +145,15 @@ def unless_warned(removals: Sequence[Removal]) -> list[Removal]:
     return [each if each.machine in warned_of else with_all_handlers([each])[0] for each in removals]
 
 
-def needs_removed(pending: PendingNotifications, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
-    """Whether `result` is that of a `pending` handler which has failed for lack of something that was removed.
+class _Notifications(PendingTracker):
+    """A handler that fails for lack of something that was removed can never succeed, so its host continues."""
 
-    Such a handler can never succeed, so its host continues.
-    """
-    is_handler = iterator.state(result.host).phase is Phase.HANDLERS
-    return is_handler and _fails_at_removed(pending.of(result.host).get(handler_key(task), ""), result)
-
-
-class _Notifications(PendingNotifications):
     def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
-        return needs_removed(self, iterator, task, result)
+        return self.fails_at_removed(iterator, task, result)
 
 
 class RemovalHandlers:
-    """Carries out batches of removals together with their handlers, and records the `debts` that they leave.
+    """Carries out batches of removals together with their handlers, and records the `other_work` that they leave.
 
     The handlers are those of `playbooks`. Without playbooks, they are left pending. A prune also passes the `recording`
     of its apply, and the apply's `answers` to `vars_prompt`, by the play's address and the variable.
@@ -190,22 +176,22 @@ class RemovalHandlers:
         self._remover = remover
         self._is_prune = recording is not None
         self._is_deferring = not playbooks  # whether the handlers are left pending
-        self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
-        self.runs = PartialRuns(remover, self._stored, playbooks, recording, answers)
-        self.debts = RemovalDebts(remover, stack, self._stored, recording.run if recording else "")
+        self._store = pending_store(remover.project, remover.console, remover.ledger, stack)
+        self.runs = PartialRuns(remover, self._store, playbooks, recording, answers)
+        self.other_work = RemovalWork(remover, stack, self._store, recording.run if recording else "")
         self.code = 0
         self.keeps_pending = True
         self.put_back: Sequence[Removal] = ()
-        self._waiting: defaultdict[str, dict[str, str]] = defaultdict(dict)  # the handlers that stay pending
+        self._waiting: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)  # the handlers that stay pending
 
-    def pending_for(self, undone: Collection[Claim]) -> dict[HostTask, dict[str, str]]:
+    def pending_for(self, undone: Collection[Claim]) -> dict[HostTask, dict[str, PendingWork]]:
         """Return the handlers that are already pending for the tasks of the `undone` claims."""
         tasks = {(claim.host, task_key(claim.address)): HostTask(claim.host, claim.address) for claim in undone}
-        pending: defaultdict[HostTask, dict[str, str]] = defaultdict(dict)
+        pending: defaultdict[HostTask, dict[str, PendingWork]] = defaultdict(dict)
         for host in {host for host, _ in tasks}:
-            for handler, notifier in self._stored.stored(host).items():
-                if task := tasks.get((host, notifier.partition(" ")[0])):
-                    pending[task][handler] = notifier
+            for work in self._store.handlers(host):
+                if task := tasks.get((host, work.task)):
+                    pending[task][work.key] = work
         return dict(pending)
 
     def carry_out(
@@ -234,9 +220,10 @@ class RemovalHandlers:
         planned = pending_of(removals, batch.rollout, earlier) if self.keeps_pending else {}
         self._log_in_ahead(removals)
 
-        # Record all debts and handlers before the removals, so that a crash cannot lose them.
-        keep_debts_of = self.debts.owe([*removals, *put_back])
-        self._stored.adopt({host: self._waiting[host] | dict(handlers) for host, handlers in earlier.items()})
+        # Record all pending work before the removals, so that a crash cannot lose it.
+        keep_work_of = self.other_work.add([*removals, *put_back])
+        for host, handlers in earlier.items():
+            self._store.adopt(host, handlers.values())
         self._save(planned)
 
         late_keys = set["Key"]() if self._is_deferring else read_by_handlers(removals)
@@ -245,11 +232,14 @@ class RemovalHandlers:
         remover.carry_out([removal for removal in removals if removal.key not in late_keys])
         done = remover.done[done_before:]
 
-        # Drop the debts and handlers of the removals that have failed.
+        # Drop the pending work of the removals that have failed.
         changed_machines = {removal.machine for removal in done}
         notifying = [*done, *put_back, *(each for each in after_handlers if each.machine in changed_machines)]
-        keep_debts_of(notifying)
+        keep_work_of(notifying)
         due = pending_of(notifying, batch.rollout, earlier)
+        for host, handlers in planned.items():
+            for key in handlers.keys() - due.get(host, {}).keys() - self._waiting[host].keys():
+                self._store.withdraw(host, handlers[key])
         self._save({host: due.get(host, {}) for host in planned})
 
         failed = self._run_handlers(notifying, due, earlier)
@@ -280,7 +270,10 @@ class RemovalHandlers:
 
     def _save(self, pending: ByHost) -> None:
         """Store the `pending` handlers of some hosts, besides those that stay pending there."""
-        self._stored.save({host: self._waiting[host] | dict(handlers) for host, handlers in pending.items()})
+        for host, handlers in pending.items():
+            for work in {**self._waiting[host], **handlers}.values():
+                self._store.add(host, work)
+        self._store.save()
 
     def _run_handlers(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> set[str]:
         """Run the handlers that are `due`, or leave them pending. Return the hosts on which one fails."""
@@ -289,7 +282,9 @@ class RemovalHandlers:
             self._waiting[host] |= {key: due[host][key] for key in deferred[host]}
         to_run = {host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due}
         hosts = sorted(host for host, handlers in to_run.items() if handlers)
-        pending = _Notifications(self.runs, to_run, self._save, on_run=self._has_run, warn=self._warn)
+        pending = _Notifications(self.runs, self._store, self._warn)
+        for host in hosts:
+            pending.carry_over(host, to_run[host].values())
         failed = self._flush(removals, pending, hosts, needs_all_plays=bool(earlier)) if hosts else set[str]()
         for host in hosts:
             self._waiting[host] |= pending.of(host)
@@ -306,7 +301,7 @@ class RemovalHandlers:
             for host, _play, name in removal.notifications.handlers:
                 # A host with `earlier` handlers has failed in them, and so has not returned to service.
                 if name in removal.notifications.pending and host in due and host not in earlier:
-                    deferred[host].add(NOTIFY + name)
+                    deferred[host].add(notification_work(name, "").key)
         deferred.update((host, set(due[host])) for host in self._remover.unreachable.intersection(due))
         guard = self._remover.guard
         refusing = guard.refusing(deferred) if guard and deferred and self.runs.playbooks else ()
@@ -319,13 +314,11 @@ class RemovalHandlers:
         if hosts := self._remover.waiting_hosts:
             is_certain = self.code or self._is_deferring or self._is_prune
             condition = "" if is_certain else " if the playbook still defines them"
-            names = ", ".join(sorted({self._stored.label(key) for host in hosts for key in self._waiting[host]}))
+            waiting = ((host, work) for host in hosts for work in self._waiting[host].values())
+            names = ", ".join(sorted({self._store.name_of(host, work) for host, work in waiting}))
             self._remover.print_line(
                 f"Handlers are still pending on {', '.join(hosts)}; the next apply runs them{condition}: {names}."
             )
-
-    def _has_run(self, host: str, handler: Task) -> None:
-        self._stored.has_run(host, handler_key(handler))
 
     def _warn(self, warning: Diagnostic) -> None:
         if warning.code == "handler-given-up":  # `PartialRuns` reports all else
@@ -335,7 +328,7 @@ class RemovalHandlers:
                 self.code = max(self.code, FAILED)
 
     def _flush(
-        self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str], *, needs_all_plays: bool
+        self, removals: Sequence[Removal], pending: PendingTracker, hosts: Sequence[str], *, needs_all_plays: bool
     ) -> set[str]:
         """Run the plays that have the handlers of `removals` on `hosts`, and return the hosts that have failed."""
         runs = self.runs
@@ -346,7 +339,7 @@ class RemovalHandlers:
             failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts))
             pending.end_includes(() if failed else hosts)
         finally:
-            pending.write()
+            self._save({host: {} for host in hosts})  # a handler that has run may listen to a deferred name, too
         if failed:
             self.code = max(self.code, runs.workers().context.failed_hosts.exit_code)
         return failed
@@ -384,25 +377,26 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
             yield removal.claim.host, unit
 
 
-def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -> dict[str, dict[str, str]]:
-    """Return the `earlier` notifications and those of `removals` by host, as the ledger stores pending ones.
+def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -> dict[str, dict[str, PendingWork]]:
+    """Return the `earlier` notifications and those of `removals`, by host and key.
 
     Each also gets the names of what is removed, so that a handler which fails for lack of those can be given up.
     `rollout` is that of their batch.
     """
-    pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
+    pending: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
     removed: defaultdict[str, list[str]] = defaultdict(list)
     removals = sorted(removals, key=lambda removal: removal.is_implied)
     for removal in removals:
         for host, play, name in removal.notifications.handlers:
             address = next(claim.address for claim in removal.claims if claim.host == host and name in claim.notify)
             is_rolling = rollout.is_rolling and (play == rollout.play or address.startswith(rollout.play + SEPARATOR))
-            pending[host][NOTIFY + name] = in_play(task_key(address), rollout.play) if is_rolling else task_key(address)
+            work = notification_work(name, address)
+            pending[host][work.key] = work._replace(play=name_digest(rollout.play)) if is_rolling else work
     for host, name in _removed_names(removals):
         removed[host].append(name.removesuffix(".service"))
     for host, handlers in earlier.items():
         pending[host] |= handlers
     return {
-        host: {key: with_removed(notifier, removed[host]) for key, notifier in handlers.items()}
+        host: {key: with_removed(work, removed[host]) for key, work in handlers.items()}
         for host, handlers in pending.items()
     }

@@ -20,7 +20,6 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.plan.model.read_only_tasks import is_reading_command_task
-from pyplay.recording.controller.pending_handlers import handler_labels
 from pyplay.removal.execute.by_module import MAX_REASON_LENGTH
 from pyplay.removal.execute.in_batches import RemovalWorkers
 from pyplay.run.stack_names import playbook_name
@@ -36,8 +35,8 @@ if TYPE_CHECKING:
     from pyplay.recording.controller.recorded_runs import Recording
     from pyplay.removal.common.batches import RemovalBatch
     from pyplay.removal.execute.remover import Remover
+    from pyplay.run.pending_work.store import PendingStore
     from pyplay.run.project import Project
-    from pyplay.run.resume.pending_store import StoredHandlers
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.graph_run.targets import Preparation
     from pyplay.scheduler.iterator import PlayIterator
@@ -64,13 +63,13 @@ class PartialRuns(Observer):
     def __init__(
         self,
         remover: Remover,
-        stored: StoredHandlers,
+        store: PendingStore,
         playbooks: Sequence[LoadedPlaybook],
         recording: Recording | None,
         answers: Mapping[tuple[str, str], object] | None,
     ) -> None:
         self._remover = remover
-        self._stored = stored
+        self._store = store
         self._recording = recording
         self._answers = dict(answers or {})
         self._history = remover.console.history() if remover.console.history else None
@@ -174,11 +173,10 @@ class PartialRuns(Observer):
         return failed.union(set(hosts) - observer.finished if is_pre else ())
 
     def batch_made(self, batch: object) -> None:
-        """Learn the batch's playbook, and the names of its handlers."""
+        """Tell the store the batch's playbook."""
         batch = cast("Batch", batch)
         path = next(name for name, plays in self.playbooks for play in plays if play.id == batch.play.id)
-        self._stored.playbook = playbook_name(self.project, path)
-        self._stored.labels.update(handler_labels(batch))
+        self._store.playbook = playbook_name(self.project, path)
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
         """Ask each question once. After an apply, ask none."""

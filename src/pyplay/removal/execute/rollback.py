@@ -22,8 +22,8 @@ from pyplay.removal.common.selection import PRE_POST_OPTION
 from pyplay.removal.execute.dry_run import Rehearsal
 from pyplay.removal.execute.remover import FAILED
 from pyplay.report.shown import join_names
+from pyplay.run.history.pending_work import notification_work
 from pyplay.run.history.queries import failed_hosts
-from pyplay.run.resume.pending_store import NOTIFY
 from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.plan.model.removals import Removal
     from pyplay.removal.execute.notifying import FindPlaybooks, RemovalHandlers
     from pyplay.removal.execute.remover import Remover
+    from pyplay.run.history.pending_work import ByHost, PendingWork
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.graph_run.targets import TaskNeeds
     from pyplay.scheduler.iterator import PlayIterator
@@ -56,7 +57,7 @@ class Rollback:
         rollouts: Sequence[Rollout],
         *,
         removals: Sequence[Removal],
-        pending: Mapping[HostTask, Mapping[str, str]],
+        pending: Mapping[HostTask, Mapping[str, PendingWork]],
         drains: bool,
     ) -> None:
         self._remover = remover
@@ -101,15 +102,16 @@ class Rollback:
         self._make_batches()
         return rehearsal
 
-    def _due_handlers(self) -> dict[str, set[str]]:
-        """Return the keys of the handlers that are to run, by host."""
-        due: defaultdict[str, set[str]] = defaultdict(set)
+    def _due_handlers(self) -> ByHost:
+        """Return the handlers that are to run."""
+        due: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
         for task in (task for batch in self.batches for task in batch.tasks):
             if task in self._pending:
                 due[task.host].update(self._pending[task])
         for removal in (removal for batch in self.batches for removal in batch.removals):
             for host, _play, name in removal.notifications.handlers:
-                due[host].add(NOTIFY + name)
+                work = notification_work(name, "")
+                due[host][work.key] = work
         return due
 
     def without_repeated(self, actions: Iterable[Removal]) -> list[Removal]:
@@ -142,7 +144,7 @@ class Rollback:
         """Go through the batches, within `Remover.as_run`. Raises AuthorError."""
 
         def around(batch: RemovalBatch) -> set[str]:
-            earlier: defaultdict[str, dict[str, str]] = defaultdict(dict)
+            earlier: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
             for task in batch.tasks.intersection(self._pending):
                 earlier[task.host] |= self._pending[task]
             if batch.rollout.play in self.drained:
@@ -169,7 +171,7 @@ class Rollback:
             runs.workers().run(runs.plays, repetition.only)
         return [each for each in shown if not (each.is_action and _task_of(each) in repetition.done)]
 
-    def _while_drained(self, batch: RemovalBatch, earlier: Mapping[str, Mapping[str, str]]) -> set[str]:
+    def _while_drained(self, batch: RemovalBatch, earlier: ByHost) -> set[str]:
         """Roll `batch` back between its `pre_tasks` and `post_tasks`, and return the hosts that have failed."""
         remover, runs, play = self._remover, self._handlers.runs, self._plays[batch.rollout.play]
         impossible = [removal for removal in batch.removals if removal.disposition is Disposition.FAIL]

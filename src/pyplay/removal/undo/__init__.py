@@ -9,5 +9,5 @@ Suppose that an apply has unpacked a new release over the old one, set a line in
 4. `pyplay undo` probes the rest on the host. If somebody has edited `/etc/motd` since, a further rule keeps that.
 5. When `execute` has restored the file, `undoing` says what its entry in the ledger becomes.
 6. If the apply has also renamed a task that had nothing to change, `former_claims` brings its old claim back.
-   `renames` sees to it that a debt of a renamed task is known under its old address, too.
+   `renames` ensures that a pending load of a renamed task is known under its old address, too.
 """

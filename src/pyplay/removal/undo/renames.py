@@ -1,6 +1,6 @@
 """Find the addresses that the tasks of a run had before it.
 
-If a command has loaded a task's change, as under `when: rules is changed`, the undo leaves a debt: the next apply
+If a command has loaded a task's change, as under `when: rules is changed`, the undo leaves a load: the next apply
 reports that task as changed. That may well be an apply of the earlier project, where the task has another address.
 """
 

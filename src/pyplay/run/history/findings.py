@@ -18,7 +18,7 @@ The log states the others as they are, in its `notes`:
 - `DRIFTED` and a task's address: 1 until a run has looked at the task's drifted resource. The result says if it loops;
 - `PROBE`: 1 if a check for drift could not reach the host, or a read has failed there;
 - `LOGIN`: 1 if the host has refused a new login after a change, with the reason as the result;
-- `HANDLER` and the key of a handler or a `Debt`: its name as the result, and a count of 1 while it is owed;
+- `HANDLER` and the key of a `PendingWork`: its name as the result, and a count of 1 while it is pending;
 - `UPDATE`: 1 while a `pull` cannot update its checkout;
 - `IDLE`: a `pull` has found nothing new;
 - `RETIRED`: the row is hidden until the next run, and all earlier results are void;

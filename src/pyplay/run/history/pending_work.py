@@ -105,6 +105,10 @@ class PendingWork(NamedTuple):
         return cls(PendingKind.HANDLER, key, name, notifier, play, removed)
 
 
+if TYPE_CHECKING:
+    ByHost = Mapping[str, Mapping[str, PendingWork]]  # by host and key
+
+
 def stored_form(work: Iterable[PendingWork]) -> dict[str, str]:
     """Return the pending handlers of a host as plans and checkpoints store them."""
     return {each.key: each.value for each in work}

@@ -25,7 +25,7 @@ from pyplay.run.history.findings import (
     UNDOING,
     UPDATE,
 )
-from pyplay.run.history.owed import Debt, Owing, debt_of
+from pyplay.run.history.pending_work import PendingKind, PendingWork
 
 if TYPE_CHECKING:
     import sqlite3
@@ -97,14 +97,15 @@ def _confirmed_at(aspects: Aspects) -> float:
     return max(success["began"], idle["began"] if idle and idle["revision"] == success["revision"] else 0)
 
 
-def _pending(aspects: Aspects, succeeded: float) -> dict[str, Debt | None]:
-    """Return by aspect what the host is owed, with None for a handler. A complete success has met what was cut off."""
+def _pending(aspects: Aspects, succeeded: float) -> dict[str, PendingWork]:
+    """Return the host's pending work by aspect. A complete success has made up for what was cut off."""
     rows = {aspect: row for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"]}
-    debts = {aspect: debt_of(aspect.removeprefix(HANDLER), row["result"]) for aspect, row in rows.items()}
-    is_met = (
-        name for name, debt in debts.items() if debt and debt.kind is Owing.CUT_OFF and rows[name]["began"] < succeeded
-    )
-    return {aspect: debts[aspect] for aspect in debts.keys() - set(is_met)}
+    pending: dict[str, PendingWork] = {}
+    for aspect, row in rows.items():
+        work = PendingWork.parse(aspect.removeprefix(HANDLER), row["result"])
+        if not (work.kind is PendingKind.CUT_OFF and row["began"] < succeeded):
+            pending[aspect] = work
+    return pending
 
 
 def _since(finding: sqlite3.Row | None, time: float) -> sqlite3.Row | None:
@@ -172,8 +173,8 @@ def row_document(
         "confirmed": _timestamp(confirmed) if confirmed else None,
         "error": error and run_document(error),
         "cause": unmended and causes.of(unmended["id"], unmended["host"]),
-        "pending_handlers": sorted({aspects[aspect]["result"] for aspect, debt in pending.items() if debt is None}),
-        "owed": sorted({debt.text for debt in pending.values() if debt}),
+        "pending_handlers": sorted({aspects[aspect]["result"] for aspect, work in pending.items() if work.is_handler}),
+        "owed": sorted({work.text for work in pending.values() if not work.is_handler}),
         "pending": reported and run_document(reported),
         "unprobed": unprobed and run_document(unprobed),
         "locked_out": refused and run_document(refused),

@@ -35,7 +35,7 @@ _MEGABYTE = 1024 * 1024
 _MAX_OUTPUT_BYTES = 32 * _MEGABYTE
 
 
-def remembered(
+def recorded(
     project: Project,
     console: Console,
     kind: str,
@@ -46,25 +46,25 @@ def remembered(
 ) -> int:
     """Call `work`, record it as a run of the kind `kind`, and return its exit code. Errors are also logged.
 
-    `Remembering.watch` explains `words` and `only`.
+    `CommandRecording.watch` explains `words` and `only`.
     """
-    with Remembering() as run, console.reporting():
+    with CommandRecording() as run, console.reporting():
         run.watch(project, console, kind, words, only)
         return run.ended(work())
 
 
-def remember_findings(
+def record_findings(
     project: Project, console: Console, kind: str, findings: Iterable[Finding], words: Sequence[str] | None = None
 ) -> bool:
     """Record a command that contacts no host, and only has `findings` for the status. Return whether that worked."""
-    with Remembering() as run:
+    with CommandRecording() as run:
         run.watch(project, console, kind, words)
         run.ended(0)
         run.note(findings)
     return run.is_recorded
 
 
-class Remembering:
+class CommandRecording:
     """A context that records one command. It records nothing until `expect` or `watch` is called."""
 
     def __init__(self) -> None:

@@ -78,7 +78,7 @@ class ApplyTracker(PendingTracker):
         self._recording = recording
         self._plan = plan = observer.plan
         self._playbook_of = {play.id: path for path, plays in playbooks for play in plays}
-        self._unadopted = {host: from_stored_form(handlers) for host, handlers in plan.owed.items()}
+        self._unadopted = {host: from_stored_form(handlers) for host, handlers in plan.pending_handlers.items()}
         for host, handlers in self._unadopted.items():
             self.carry_over(host, handlers)
 
@@ -87,14 +87,14 @@ class ApplyTracker(PendingTracker):
             for address in {step.address for step in planned.steps if step.irreversible}:
                 self._irreversible_on[stable_address(address)].add(host)
         self._planned_loads: defaultdict[tuple[str, str], list[PendingWork]] = defaultdict(list)  # by host and task
-        for host, pending in plan.debts.items():
+        for host, pending in plan.pending_work.items():
             for work in pending:
                 if work.kind is PendingKind.LOAD:
                     self._planned_loads[host, work.task].append(work)
         # The tasks whose changes another task loads, as with the `template` above: in any earlier run, and in this one.
         # This run's list begins with those for which a load is still pending.
         self._needed_load_before = loaded_tasks(recording.ledger, recording.stack) if recording else set[str]()
-        self._need_load = tasks_to_load(plan.debts)
+        self._need_load = tasks_to_load(plan.pending_work)
         # By host, variable and task key: the changes that the variable holds, as `rules` does those of the `template`.
         self._changes: defaultdict[str, dict[str, dict[str, list[PendingWork]]]] = defaultdict(dict)
 

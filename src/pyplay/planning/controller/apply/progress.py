@@ -8,12 +8,11 @@ from typing import TYPE_CHECKING, cast
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.planning.controller.apply.failures import Failures
 from pyplay.planning.controller.apply.pending_work import ApplyTracker
-from pyplay.removal.prune_plan import restricting_option
-from pyplay.run.history.pending_work import from_stored_form, stored_form
+from pyplay.removal.api import restricting_option
 from pyplay.run.resume.unfinished import RunProgress, unfinished_hosts
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Generator, Sequence
 
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
@@ -109,18 +108,6 @@ class ApplyProgress(RunProgress):
         if self.history is not None:
             self.history.mended(hosts)
             self.history.concluded(self.unfinished)
-
-    def add_removed(self, host: str, handlers: Mapping[str, str], changed: Iterable[str]) -> None:
-        """The former interface, until `batch_prune` uses `pending`."""
-        self.pending.carry_over_new(host, from_stored_form(handlers), changed)
-
-    def of(self, host: str) -> dict[str, str]:
-        """The former interface, until `batch_prune` uses `pending`."""
-        return stored_form(self.pending.of(host).values())
-
-    def write(self) -> None:
-        """The former interface, until `batch_prune` uses `pending`."""
-        self.pending.save()
 
 
 class ApplyFeature:

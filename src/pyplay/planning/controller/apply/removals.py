@@ -15,17 +15,11 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.runs import amend
-from pyplay.plan.model.removals import by_scope
 from pyplay.plan.model.reports import key_of
 from pyplay.planning.controller.apply.apply_observer import ApplyObserver, ReplacementProgress
 from pyplay.planning.controller.apply.batch_prune import BatchPrune
 from pyplay.planning.controller.apply.progress import ApplyFeature, ApplyProgress
-from pyplay.removal.common.batches import RemovalBatch, Schedule
-from pyplay.removal.common.order import in_order
-from pyplay.removal.execute.in_batches import in_batches
-from pyplay.removal.execute.remover import FAILED, Remover
-from pyplay.removal.pruning import TaskOutcome, name_suspects, prune, recheck_orphans
-from pyplay.run.history.pending_work import stored_form
+from pyplay.removal.api import FAILED, Remover, TaskOutcome, name_suspects, prune, remove_old_resources
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -42,10 +36,9 @@ class Removals(ApplyFeature):
     """Makes the removals of the plan."""
 
     def observing(self, observer: Observer) -> Observer:
-        """Let rolling plays prune in their batches. This is the first feature to wrap the apply's own observer."""
-        del observer
+        """Let rolling plays prune in their batches."""
         self._pruner = self._new_remover()
-        return BatchPrune(self.apply, self.apply.observer, self._pruner, self.recording)
+        return BatchPrune(observer, self.apply, self._pruner, self.recording)
 
     def end(self) -> None:
         """Remove the replaced resources, and then the remaining orphans."""
@@ -95,7 +88,7 @@ def _outcome_of_tasks(apply: ApplyProgress) -> TaskOutcome:
         code=apply.code,
         failed=apply.failures.hosts,
         incomplete=[host for host in others if apply.plan.orphans.has_work and apply.observer.has_missed_changes(host)],
-        failed_handlers={host: stored_form(apply.pending.of(host).values()) for host in apply.retried},
+        failed_handlers={host: dict(apply.pending.of(host)) for host in apply.retried},
         on_handlers_succeeded=apply.handlers_succeeded,
         answers=apply.observer.answers,
     )
@@ -130,15 +123,7 @@ def _remove_old_resources(remover: Remover, observer: ApplyObserver, recording: 
         amend(remover.ledger, run, replaced=True)  # an undo would remove the new resources, and lack the old ones
     if not due_removals:
         return code
-    ordered = [removal for group in by_scope(due_removals).values() for removal in in_order(group)]
-
-    def carry_out(batch: RemovalBatch) -> Collection[str]:
-        remover.carry_out(batch.removals)
-        return ()
-
-    with remover.as_run(recording.stack, "prune", ordered):
-        valid = list(recheck_orphans(remover, ordered, run))
-        in_batches(remover, Schedule(recording.rollouts()).batches(valid), carry_out)
+    remove_old_resources(remover, recording, due_removals)
     remover.print_line(f"Old resources: {remover.totals}.")
     return remover.code
 

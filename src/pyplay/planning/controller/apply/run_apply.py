@@ -22,7 +22,7 @@ from pyplay.planning.controller.apply.summary import write_summary
 from pyplay.planning.worker.apply.apply_mode import ApplyMode
 from pyplay.recording.controller.pending_work import loads_among
 from pyplay.recording.worker.task_reads import ReadLoggingMode
-from pyplay.removal.execute.remover import FAILED
+from pyplay.removal.api import FAILED
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -113,7 +113,7 @@ def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[Ap
     recorder.result_listeners = [feature.result_received for feature in attached]
     # After a crash, an open intent also stands for its task's handlers. So those must be saved before it is closed.
     recorder.before_closing = apply.pending.save
-    recorder.ledger_view.loads = loads_among(apply.plan.debts)
+    recorder.ledger_view.loads = loads_among(apply.plan.pending_work)
     recorder.is_partial = apply.is_partial
     # If a loop stops early, the recorder must know which items have not started, since they may have intents.
     recorder.items_from = partial(_items_from, apply.project, Approvals(apply.plan))

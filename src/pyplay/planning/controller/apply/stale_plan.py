@@ -129,7 +129,9 @@ def record_apply(
             project, ledger, stack, held_locks, basis=plan.ledger, changes=changes, fingerprint=fingerprint
         )
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
-        recording.begin((step.name for step in steps if step.irreversible or step.may_write), tasks_to_load(plan.debts))
+        recording.begin(
+            (step.name for step in steps if step.irreversible or step.may_write), tasks_to_load(plan.pending_work)
+        )
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         if plan.ledger is not None:

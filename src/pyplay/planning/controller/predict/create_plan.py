@@ -62,8 +62,7 @@ from pyplay.recording.edit.editing import matches
 from pyplay.recording.git import git_of
 from pyplay.recording.worker.ledger_view import LedgerView
 from pyplay.recording.worker.protection import check_tasks, refuse
-from pyplay.removal.orphans.trace import Trace
-from pyplay.removal.prune_plan import check_options, with_removals
+from pyplay.removal.api import Trace, check_options, with_removals
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.shown import one_line
@@ -156,8 +155,8 @@ def _run_planning(
         overview = Overview(
             plays=tuple(rollouts.plays.values()), restarts=rollouts.restarts, unread_sources=unread_sources(project)
         )
-        owed = {host: stored_form(handlers[host]) for host in handlers}
-        return replace(builder.build(journal.locations()), overview=overview, owed=owed)
+        stored = {host: stored_form(handlers[host]) for host in handlers}
+        return replace(builder.build(journal.locations()), overview=overview, pending_handlers=stored)
 
 
 def unread_sources(project: Project) -> tuple[str, ...]:
@@ -266,8 +265,8 @@ class _LedgerPlanning:
             project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
         pending = {host: other_work[host] for host in plan.hosts if host in other_work}
         ended = ended_units(project, ledger, pending)
-        debts = {host: tuple(work for work in pending[host] if work not in ended) for host in pending}
-        return replace(plan, debts=debts), standing.guards
+        remaining = {host: tuple(work for work in pending[host] if work not in ended) for host in pending}
+        return replace(plan, pending_work=remaining), standing.guards
 
     def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
         """Return the names that lead to another machine than their entries describe, and all those that may do so.
