@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.plan.model.removals import by_machine
 from pyplay.plan.model.steps import CONTROLLER, Verdict
 from pyplay.removal.common.order import Graph
@@ -39,7 +39,7 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
         host, play = removal.claim.host, safe_plays[removal.claim.host]
         is_own = removal.key.scope in (host, CONTROLLER) and all(claim.host == host for claim in removal.claims)
         handler_plays = {handler_play for _, handler_play, _ in removal.notifications.handlers}
-        is_of_play = handler_plays == {play} if handler_plays else removal.claim.address.startswith(play + SEPARATOR)
+        is_of_play = handler_plays == {play} if handler_plays else Address(removal.claim.address).is_inside(play)
         must_wait = removal.key in late or removal.probe.may_lock_out or removal.key.kind in _IN_USE_UNTIL_RESTART
         return bool(play) and is_own and is_of_play and not (must_wait or remover.is_replicated(removal))
 
@@ -68,7 +68,7 @@ def _safe_play(plan: Plan, trace: Trace, host: str) -> str:
     play = next((play for play in reversed(plays) if play in trace.rolling_plays), "")
     if not play or (host, play) in trace.flushed_early:  # by then, the host may be back in service
         return ""
-    later = tuple(address + SEPARATOR for address in plays[plays.index(play) + 1 :])
+    later = tuple(Address(address).prefix for address in plays[plays.index(play) + 1 :])
     for step in plan.hosts[host].steps:
         is_idle = step.verdict is Verdict.NONE and not step.may_write
         if step.address.startswith(later) and not (is_idle or step.action.endswith(".gather_facts")):

@@ -23,46 +23,48 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Iterator
+    from collections.abc import Callable, Container, Iterator
 
-SEPARATOR = " > "
+_SEPARATOR = " > "
 _INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
+_ROLE = re.compile(r" > role:([^\s@#]+)\S*(?= > )")
+_ARGUMENTS = re.compile(r"@[0-9a-f]+(#\d+)?")
 _ORDINAL = re.compile(r"#\d+")
 _DIGEST_LENGTH = 16
 _VISIBLE_KEY = re.compile(rf"(\[(?!#[0-9a-f]{{{_DIGEST_LENGTH}}}\])[^\]]+\])(?=(?:#\d+)?(?: > |$))")
 
 
 class Address(NamedTuple):
-    """The structure of the address `text`. Addresses are stored and sent as text, and only this takes them apart."""
+    """The structure of the address `text`. Addresses are stored and sent as text, and this takes them apart."""
 
     text: str
-
-    @classmethod
-    def of_steps(cls, steps: Iterable[str]) -> Address:
-        """Return the address that consists of `steps`."""
-        return cls(SEPARATOR.join(steps))
 
     @property
     def steps(self) -> list[str]:
         """Its steps, from the playbook to the task."""
-        return self.text.split(SEPARATOR)
+        return self.text.split(_SEPARATOR)
 
     @property
     def prefix(self) -> str:
         """The text with which the address of everything inside it begins."""
-        return self.text + SEPARATOR
+        return self.text + _SEPARATOR
 
     @property
     def stem(self) -> str:
         """The text without the `#2` that tells a step from its namesakes."""
         return _ORDINAL.sub("", self.text)
 
+    def split_first(self) -> tuple[str, str]:
+        """Return its first step, and the text after that."""
+        first, _, rest = self.text.partition(_SEPARATOR)
+        return first, rest
+
     def lineage(self) -> Iterator[str]:
         """Yield its text, and then the address of each include, file, role, play and playbook around it."""
         text = self.text
         while text:
             yield text
-            text = text.rpartition(SEPARATOR)[0]
+            text = text.rpartition(_SEPARATOR)[0]
 
     def nearest(self, addresses: Container[str]) -> str:
         """Return the first of its `lineage` that is among `addresses`, or ""."""
@@ -71,11 +73,11 @@ class Address(NamedTuple):
     @property
     def parent(self) -> Address:
         """The address without its last step."""
-        return Address(self.text.rpartition(SEPARATOR)[0])
+        return Address(self.text.rpartition(_SEPARATOR)[0])
 
     def is_inside(self, outer: str) -> bool:
         """Whether it belongs to the play, role, block or include at `outer`."""
-        return self.text.startswith(outer + SEPARATOR)
+        return self.text.startswith(outer + _SEPARATOR)
 
     def is_at_or_inside(self, outer: str) -> bool:
         """Whether it is `outer`, or inside that."""
@@ -83,12 +85,18 @@ class Address(NamedTuple):
 
     def has_steps(self, steps: str) -> bool:
         """Whether `steps` is one or more of its whole steps, as `Web > Copy` is of `site.yml > Web > Copy`."""
-        return SEPARATOR + steps + SEPARATOR in SEPARATOR + self.prefix
+        return _SEPARATOR + steps + _SEPARATOR in _SEPARATOR + self.prefix
 
     @property
-    def is_in_role(self) -> bool:
-        """Whether one of its steps is a role."""
-        return f"{SEPARATOR}role:" in self.text
+    def roles(self) -> list[str]:
+        """The names of the roles around it, outermost first."""
+        return _ROLE.findall(self.text)
+
+    @property
+    def within_roles(self) -> str:
+        """The stable text from its outermost role on, without the digests of arguments. Outside roles, it is ""."""
+        _, mark, rest = stable_address(self.text).partition(f"{_SEPARATOR}role:")
+        return _ARGUMENTS.sub("", mark + rest)
 
 
 class AddressScope:
@@ -98,7 +106,7 @@ class AddressScope:
 
     def __init__(self, address: str = "") -> None:
         self.address = address
-        self._prefix = address and address + SEPARATOR
+        self._prefix = address and address + _SEPARATOR
         self._counts: dict[str, int] = {}
 
     def __contains__(self, step: str) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.walk import tasks_of
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ class Section:
     """The addresses of the tasks in `blocks`, and of all tasks that those include."""
 
     def __init__(self, blocks: Iterable[Block]) -> None:
-        self._prefixes = tuple(stable_address(task.address) + SEPARATOR for task in tasks_of(blocks))
+        self._prefixes = tuple(Address(stable_address(task.address)).prefix for task in tasks_of(blocks))
 
     def __contains__(self, address: str) -> bool:
-        return stable_address(address + SEPARATOR).startswith(self._prefixes)
+        return stable_address(Address(address).prefix).startswith(self._prefixes)

@@ -216,7 +216,7 @@ def _shows_all_text(step: Step, diff: str) -> bool:
 def _role(step: Step) -> str:
     """Return the role of the step's task, or ""."""
     role, separator, _ = step.name.partition(" : ")
-    return role if separator and Address(step.address).is_in_role else ""
+    return role if separator and Address(step.address).within_roles else ""
 
 
 def _has_uncompared_files(step: Step) -> bool:

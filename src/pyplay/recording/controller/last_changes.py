@@ -72,7 +72,7 @@ class LastChanges:
                 return f"applied this playbook to {host} with different inputs for '{step.name or step.action}'"
         return ""
 
-    def begin(self, run: str, *together_with: Edit) -> None:
+    def begin(self, run: str) -> None:
         """Record the tasks that `run` is about to change. After a crash, they count as changed."""
         serial = self._next_serial()
         due: dict[str, list[str]] = {}
@@ -85,7 +85,7 @@ class LastChanges:
             self._previous[host] = record.changes
             return record._replace(changes=self._updated(host, record.changes, due[host], run, serial=serial))
 
-        edit_records(self._ledger, self._stack, Edit(due, with_due_tasks), *together_with)
+        edit_records(self._ledger, self._stack, Edit(due, with_due_tasks))
 
     def end(self, changed: Mapping[str, Collection[str]], run: str, project_tasks: Iterable[str]) -> None:
         """Record the tasks that `run` has `changed`, by host and address, and restore the records of the others.

@@ -32,7 +32,6 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import SECRET_RUNS, update
 from pyplay.ledger.drift import drifted_attributes
-from pyplay.ledger.host_records import edit_records
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
 from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of, store_manifest
@@ -367,10 +366,6 @@ class LastReading:
                 notes[f"{_NO_DRIFT}: {join_names(names, _MAX_NAMES)}"].append(machine)
         mask = self._project.secrets.mask
         return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
-
-    def record_command_paths(self, succeeded: Collection[str], *, is_partial: bool) -> None:
-        """Write `command_paths_edit`. Raises LedgerError."""
-        edit_records(self._ledger, self._stack, self.command_paths_edit(succeeded, is_partial=is_partial))
 
     def command_paths_edit(self, succeeded: Collection[str], *, is_partial: bool) -> Edit:
         """Return the edit that records the paths which make commands of the hosts in `succeeded` unnecessary.

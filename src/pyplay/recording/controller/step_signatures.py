@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
-from pyplay.ledger.host_records import Edit, HostRecord, StepDigests, edit_records, records_by_host
+from pyplay.ledger.host_records import Edit, HostRecord, StepDigests, records_by_host
 from pyplay.ledger.machines import is_other_machine
 from pyplay.plan.model.basis import planned_hosts
 
@@ -61,14 +61,6 @@ class AppliedSteps:
         """Return the hosts whose steps ran on another machine than the one that they have in `machines`."""
         recorded = {host: dict(zip(_IDENTITY, self._of(host).machine, strict=False)) for host in machines}
         return {host for host in machines if is_other_machine(recorded[host], machines[host])}
-
-    def begin(self, plan: Plan) -> None:
-        """Write `edit_at_begin`. Raises LedgerError."""
-        edit_records(self._ledger, self._stack, self.edit_at_begin(plan))
-
-    def end(self, plan: Plan, hosts: Collection[str], has_run: Callable[[str, Step], bool]) -> None:
-        """Write `edit_at_end`. Raises LedgerError."""
-        edit_records(self._ledger, self._stack, self.edit_at_end(plan, hosts, has_run))
 
     def edit_at_begin(self, plan: Plan) -> Edit:
         """Return the edit that forgets the steps that `plan` lacks, and the hosts that are other machines now.

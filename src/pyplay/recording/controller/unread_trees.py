@@ -6,25 +6,22 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.calls.transfers import is_transfer
-from pyplay.ledger.host_records import Edit, HostRecord, edit_records
+from pyplay.ledger.host_records import Edit, HostRecord
 from pyplay.plan.model.steps import Verdict
 from pyplay.recording.worker.attachments import steps_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
-    from pyplay.ledger.store.sql import Ledger
     from pyplay.tasks.contract.messages import TaskResult
 
 _SECRET = "(secret)"  # noqa: S105  # shown in place of one
 
 
 class UnreadTrees:
-    """Collects the trees of one apply of `stack`."""
+    """Collects the trees of one apply."""
 
-    def __init__(self, ledger: Ledger, stack: str) -> None:
-        self._ledger = ledger
-        self._stack = stack
+    def __init__(self) -> None:
         self._trees: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host and destination: the task's name
 
     def add(self, result: TaskResult) -> None:
@@ -38,10 +35,6 @@ class UnreadTrees:
                 self._trees[result.host][_SECRET] = _SECRET
             else:
                 self._trees[result.host][str(args.get("dest"))] = step.name
-
-    def record(self, finished: Collection[str], mask: Callable[[str], str]) -> None:
-        """Write `edit`. Raises LedgerError."""
-        edit_records(self._ledger, self._stack, self.edit(finished, mask))
 
     def edit(self, finished: Collection[str], mask: Callable[[str], str]) -> Edit:
         """Return the edit that adds the trees. The hosts that have `finished` the whole playbook lose all others."""

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.compile import compile_play
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.plan.model.removals import Disposition, by_machine
@@ -92,9 +92,7 @@ class Schedule:
 
     def rollout_at(self, address: str) -> Rollout:
         """Return the rollout of the play at or around `address`, or an empty one if the play is not known."""
-        while address and address not in self._rollouts:
-            address = address.rpartition(SEPARATOR)[0]
-        return self._rollouts.get(address) or Rollout()
+        return self._rollouts.get(Address(address).nearest(self._rollouts)) or Rollout()
 
     def _task_of(self, removal: Removal) -> HostTask:
         """Return the task of `removal`. If its play has been renamed, the play of a handler stands for it."""

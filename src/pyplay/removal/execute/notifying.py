@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.plan.model.removals import Disposition, Removal
@@ -117,7 +117,7 @@ def with_handlers(
         handlers: dict[tuple[str, str, str], None] = {}  # an ordered set of (host, play, name)
         for claim in _notifying_claims(removal):
             plays = plays_by_host.get(claim.host, ())
-            own_plays = [play for play in plays if claim.address.startswith(play + SEPARATOR)]
+            own_plays = [play for play in plays if Address(claim.address).is_inside(play)]
             searched = [*own_plays, *plays]  # the others count, too, since the task's play may have been renamed
             for name in claim.notify:
                 play = next((play for play in searched if handlers_of(play).has_handler(name)), None)
@@ -262,7 +262,7 @@ class RemovalHandlers:
         """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
         plays, hosts_by_play = self.runs.plays, defaultdict["Play", set[str]](set)
         for removal in self._needing_login(removals) if plays else ():
-            own_plays = (play for play in plays if removal.claim.address.startswith(play.address + SEPARATOR))
+            own_plays = (play for play in plays if Address(removal.claim.address).is_inside(play.address))
             hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
         if hosts_by_play:
             kept = {removal.machine for removal in removals if removal.probe.may_lock_out}
@@ -389,7 +389,7 @@ def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -
     for removal in removals:
         for host, play, name in removal.notifications.handlers:
             address = next(claim.address for claim in removal.claims if claim.host == host and name in claim.notify)
-            is_rolling = rollout.is_rolling and (play == rollout.play or address.startswith(rollout.play + SEPARATOR))
+            is_rolling = rollout.is_rolling and (play == rollout.play or Address(address).is_inside(rollout.play))
             work = notification_work(name, address)
             pending[host][work.key] = work._replace(play=name_digest(rollout.play)) if is_rolling else work
     for host, name in _removed_names(removals):

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.inventory.patterns import HostNames
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.runs import amend
 from pyplay.plan.model.removals import Disposition, by_machine
@@ -127,7 +127,7 @@ class Rollback:
         if self._drains and not rolling:
             yield f"No rolling play has anything to undo, so {PRE_POST_OPTION} runs no task."
         for address in rolling:
-            play, name = self._plays.get(address), address.rpartition(SEPARATOR)[2]
+            play, name = self._plays.get(address), Address(address).steps[-1]
             if self._drains and play:
                 yield from _section_lines(name, *self._handlers.runs.preparation.sections[address])
             elif not self._drains and (play is None or play.pre_tasks or play.post_tasks):
@@ -221,7 +221,7 @@ class _Repetition(Observer):
 
     def _leads_to_restart(self, task: Task) -> bool:
         own = stable_address(task.address)
-        return any((address + SEPARATOR).startswith(own + SEPARATOR) for _, address in self._due)
+        return any(Address(address).is_at_or_inside(own) for _, address in self._due)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         del iterator

@@ -8,12 +8,11 @@ reason, and otherwise the task is. Task names are not rendered, since that would
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source import read_log
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
 from pyplay.removal.orphans.doubts import CONSTANTS
@@ -32,8 +31,6 @@ if TYPE_CHECKING:
     from pyplay.removal.orphans.trace import Evaluation
     from pyplay.run.project import Project
 
-_ROLE_IN_ADDRESS = re.compile(rf"{SEPARATOR}role:([^\s@#]+)\S*(?={SEPARATOR})")
-_ARGUMENTS = re.compile(r"@[0-9a-f]+(#\d+)?")
 _NOT_NEEDED = "no longer needed by any resource"
 
 
@@ -105,15 +102,15 @@ class Causes:
             return True
         play = self._play_of(claim)
         is_named_alike = claim.name in play.labels and not self._lost_role(claim)
-        return is_named_alike or _address_in_role(claim.address) in play.role_tasks
+        return is_named_alike or Address(claim.address).within_roles in play.role_tasks
 
     def _lost_role(self, claim: Claim) -> str:
         """Return the outermost role around the task of `claim` that its play no longer has, or ""."""
         roles = self._play_of(claim).roles
-        return next((role for role in _ROLE_IN_ADDRESS.findall(claim.address) if role not in roles), "")
+        return next((role for role in Address(claim.address).roles if role not in roles), "")
 
     def _play_of(self, claim: Claim) -> _PlayContents:
-        prefixes = (play.address + SEPARATOR for play in self._project.loader.plays.values())
+        prefixes = (Address(play.address).prefix for play in self._project.loader.plays.values())
         prefix = next(filter(claim.address.startswith, prefixes), "")  # a play that was renamed may be any
         if prefix not in self._plays:
             loaded = self._coverage.loaded
@@ -122,7 +119,7 @@ class Causes:
             roles |= {str(task.args.get("name")) for task in tasks if task.kind is TaskKind.INCLUDE_ROLE}
             roles |= {role.name for role in loaded.roles} - _roles_in(loaded.addresses)  # those without tasks
             labels = {task.label for task in tasks if task.name}
-            role_tasks = {_address_in_role(task.address) for task in tasks} - {""}
+            role_tasks = {Address(task.address).within_roles for task in tasks} - {""}
             self._plays[prefix] = _PlayContents(roles, labels, role_tasks)
         return self._plays[prefix]
 
@@ -158,14 +155,8 @@ def _task_of(claim: Claim) -> str:
     return f"the task '{name}'" if name else "its task"
 
 
-def _address_in_role(address: str) -> str:
-    """Return a task's address from its outermost role on, without the digests of arguments. Outside roles, it is ""."""
-    _, mark, rest = stable_address(address).partition(f"{SEPARATOR}role:")
-    return _ARGUMENTS.sub("", mark + rest)
-
-
 def _roles_in(addresses: Iterable[str]) -> set[str]:
-    return {role for address in addresses for role in _ROLE_IN_ADDRESS.findall(address)}
+    return {role for address in addresses for role in Address(address).roles}
 
 
 def _only_variable(evaluation: Evaluation) -> Read | None:

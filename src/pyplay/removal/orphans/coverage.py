@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.fork_safety import cached_property
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.model import Key, Ownership
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
@@ -155,13 +155,13 @@ class PlanCoverage:
         A play without a name is known by its `hosts`. Editing those gives all its tasks new addresses.
         """
         plays = [play.address for play in self._remover.project.loader.plays.values()]
-        if any(claim.address.startswith(play + SEPARATOR) for play in plays):
+        if any(Address(claim.address).is_inside(play) for play in plays):
             return False
         for play in plays:
-            playbook = play.rpartition(SEPARATOR)[0] + SEPARATOR
+            playbook = Address(play).parent.prefix
             if claim.address.startswith(playbook):
-                _old_play, _, within_play = claim.address.removeprefix(playbook).partition(SEPARATOR)
-                address = play + SEPARATOR + within_play
+                _old_play, within_play = Address(claim.address.removeprefix(playbook)).split_first()
+                address = Address(play).prefix + within_play
                 if stable_address(address) in self.loaded.addresses or self.loaded.include_of(address):
                     return True
         return False
@@ -227,7 +227,7 @@ class PlanCoverage:
             doubt=doubt,
             task_exists=task_exists,
             has_record=record is not None,
-            is_in_play=any(address.startswith(play + SEPARATOR) for play in plays),
+            is_in_play=any(Address(address).is_inside(play) for play in plays),
             is_evaluated=address in evaluated or address in self._evaluated_once,
             has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a doubt
         )

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.compile import compile_handlers, role_handlers
 from pyplay.language.playbook.include_walk import IncludeWalk
 from pyplay.language.playbook.model import Task, TaskKind
@@ -50,12 +50,11 @@ class LoadedTasks:
 
     def include_of(self, address: str) -> Include | None:
         """Return the innermost include around `address`."""
-        parts = address.split(SEPARATOR) if self.includes else []
-        for end in range(len(parts) - 1, 0, -1):
+        for inner in Address(address).lineage() if self.includes else ():
             # `stable_address` drops the loop item of an include only if a separator follows it.
-            include = stable_address(SEPARATOR.join(parts[:end]) + SEPARATOR).removesuffix(SEPARATOR)
+            include = Address(stable_address(Address(inner).parent.prefix)).parent.text
             if include in self.includes:
-                return Include(include, SEPARATOR.join(parts[: end + 1]))
+                return Include(include, inner)
         return None
 
 

@@ -16,13 +16,12 @@ names of runs sort by time, so `<=` tells which of two runs came first.
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.removal.common.retention import FUTURE_RUN
 from pyplay.removal.orphans.evidence import Reason
 
@@ -39,7 +38,6 @@ if TYPE_CHECKING:
     from pyplay.removal.orphans.uncertain_tasks import TaskWithDoubt
 
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
-_DUPLICATE_SUFFIX = re.compile(r"#\d+")
 _NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
 _SERVICE_OPTIONS = ("name", "service", "unit")
 _MANAGER_OPTIONS = frozenset({"daemon_reload", "daemon-reload", "daemon_reexec", "daemon-reexec", "scope", "no_block"})
@@ -202,7 +200,7 @@ class PossibleOwners:
             if coverage.existed(task.step.address, record) or (include and coverage.existed(include, record)):
                 return False
         # The addresses differ at most in a suffix such as `#2`.
-        if _DUPLICATE_SUFFIX.sub("", new_address) == _DUPLICATE_SUFFIX.sub("", old_address):
+        if Address(new_address).stem == Address(old_address).stem:
             return True
         # A task that had claims of its own by the time of `claim` has existed beside the claim's task.
         had_claims = self._first_runs.get((claim.host, new_address), FUTURE_RUN) <= claim.run
@@ -262,11 +260,10 @@ def _names_no_service(step: Step) -> bool:
 
 def _innermost_include(address: str) -> str | None:
     """Return the address of the nearest include around `address`, which is recognized by its digest or its id."""
-    *outer_parts, _task = address.split(SEPARATOR)
-    while outer_parts:
-        if "@" in outer_parts[-1] or outer_parts[-1].startswith("id:"):
-            return SEPARATOR.join(outer_parts)
-        outer_parts.pop()
+    for outer in Address(address).parent.lineage():
+        step = Address(outer).steps[-1]
+        if "@" in step or step.startswith("id:"):
+            return outer
     return None
 
 
@@ -275,6 +272,6 @@ def _is_in(address: str, outer: str) -> bool:
 
     An include is recognized even if its play or role has been renamed.
     """
-    last_part = outer.rpartition(SEPARATOR)[2]
-    is_in_moved_include = "@" in last_part and last_part in address.split(SEPARATOR)[:-1]
-    return is_in_moved_include or address == outer or address.startswith(outer + SEPARATOR)
+    last_part = Address(outer).steps[-1]
+    is_in_moved_include = "@" in last_part and last_part in Address(address).steps[:-1]
+    return is_in_moved_include or Address(address).is_at_or_inside(outer)

@@ -11,7 +11,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.playbook.sections import Section
 from pyplay.plan.model.steps import Verdict
@@ -128,8 +128,7 @@ class Trace:
 
 def entered_by(addresses: Iterable[str]) -> set[str]:
     """Return `addresses`, and those of the plays, roles, includes and files around them."""
-    paths = (address.split(SEPARATOR) for address in addresses)
-    return {SEPARATOR.join(path[: end + 1]) for path in paths for end in range(len(path))}
+    return {outer for address in addresses for outer in Address(address).lineage()}
 
 
 def _has_loaded_nothing(task: Task, result: TaskResult) -> bool:

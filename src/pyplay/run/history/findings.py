@@ -38,7 +38,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.run.history.attempts import BEGUN, FINISHED, INTENDED, REVERTED, WITHDRAWN
 from pyplay.run.history.journal import results_by_playbook
 from pyplay.run.history.old_logs import UNTOLD, upgraded
@@ -93,12 +93,12 @@ def drift_looked_at(
     There, only a change is evidence. An address that starts with no playbook of this run has that one's former name.
     """
     log, aspects = _Log(tables, ""), {row[0]: DRIFTED + row[3] for row in tables.get("tasks", ())}
-    playbooks = {aspect.partition(SEPARATOR)[0] for aspect in aspects.values()}
+    playbooks = {Address(aspect).steps[0] for aspect in aspects.values()}
     today: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
     for host, aspect in open_drift:
-        playbook, _, rest = aspect.partition(SEPARATOR)
+        playbook, rest = Address(aspect).split_first()
         for each in [playbook] if playbook in playbooks else playbooks:
-            today[host, each + SEPARATOR + rest].append(aspect)
+            today[host, Address(each).prefix + rest].append(aspect)
     ended: defaultdict[str, set[str]] = defaultdict(set)
     for _, task, name, status, *_ in tables.get("results", ()):
         host = log.name(name)

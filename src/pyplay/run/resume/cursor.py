@@ -14,7 +14,7 @@ from collections import deque
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.run.resume.fingerprints import item_digest
 from pyplay.tasks.contract.loop_progress import LoopProgress, match
 
@@ -73,7 +73,7 @@ class Cursor:
     def ends_in(self, address: str) -> bool:
         """Whether the host has stopped at the task at `address`, or among the tasks that it includes."""
         ends = [*self.places.values(), *self.steps[-1:]] if self.stop else []
-        return any(end.address == address or end.address.startswith(address + SEPARATOR) for end in ends)
+        return any(Address(end.address).is_at_or_inside(address) for end in ends)
 
     def has_step(self, key: StepKey) -> bool:
         """Whether a step is left for the task with this `key`."""
@@ -176,4 +176,4 @@ def _is_included_by(step: Step, include: Step) -> bool:
     """Whether `step` ran for an item of the looped `include`."""
     depth = len(include.include_items)
     has_item = len(step.include_items) > depth and step.include_items[:depth] == include.include_items
-    return has_item and step.address.startswith(include.address + SEPARATOR)
+    return has_item and Address(step.address).is_inside(include.address)

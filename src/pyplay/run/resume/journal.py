@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.reads import is_credential
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Repeat
 from pyplay.run.pending_work.regular_runs import RegularRunTracker
 from pyplay.run.resume.sent_task import SentTask
@@ -274,7 +274,7 @@ class ProgressJournal(RunProgress):
     def _void_attempts(self, host: str, attempt: Attempt) -> None:
         """Have a resumed run begin the block again whose attempts `host` has used up."""
         for entry in reversed(self.entries[host]):
-            if entry.task.repeat is Repeat.BLOCK and attempt.address.startswith(entry.task.address + SEPARATOR):
+            if entry.task.repeat is Repeat.BLOCK and Address(attempt.address).is_inside(entry.task.address):
                 return
             entry.is_void = True
             self.log.entry_changed(host, entry)

@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.compile import compile_play
 from pyplay.scheduler.graph.names import TaskNames
 from pyplay.scheduler.graph.references import named_dependencies, variable_dependencies
@@ -39,9 +39,7 @@ class Lineage:
         """Register `tasks`. An include must be registered before the tasks that it loaded."""
         for task in (task for task in tasks if task not in self._tasks):
             self._tasks[task] = None
-            outer = stable_address(task.address).rpartition(SEPARATOR)[0]
-            while outer and outer not in self._includes:
-                outer = outer.rpartition(SEPARATOR)[0]
+            outer = Address(stable_address(task.address)).parent.nearest(self._includes)
             if outer:
                 self._included[self._includes[outer]].append(task)
             self.names.add([task], self._includes.get(outer))

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.text import origin_of
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Block, Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.links import makes_link
@@ -98,5 +98,5 @@ def names_of(task: Task) -> Iterator[str]:
 
 def _common_steps(task: Task, other: Task) -> int:
     """Return how many leading parts the addresses of two tasks share. A higher number means that they are closer."""
-    equal = map(str.__eq__, task.address.split(SEPARATOR)[:-1], other.address.split(SEPARATOR)[:-1])
+    equal = map(str.__eq__, Address(task.address).steps[:-1], Address(other.address).steps[:-1])
     return sum(takewhile(bool, equal))

@@ -10,7 +10,7 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.playbook.sections import Section
 from pyplay.language.playbook.walk import tasks_of
@@ -108,7 +108,7 @@ class Targets:
                 hint = "if it sets variables that a target reads, add it as a target"
                 warn(Diagnostic("target-include", message, task.origin, help=hint, severity=Severity.WARNING))
         addresses = self._addresses(selected)
-        include_prefixes = tuple(stable_address(task.address) + SEPARATOR for task in selected if is_include(task))
+        include_prefixes = tuple(Address(stable_address(task.address)).prefix for task in selected if is_include(task))
 
         def selects(task: Task) -> bool:
             address = stable_address(task.address)
@@ -162,7 +162,7 @@ class Targets:
             tasks=self._addresses(running - commands),
             commands=self._addresses(running & commands),
             variables=variables,
-            unexpanded=tuple(stable_address(task.address) + SEPARATOR for task in self._unexpanded),
+            unexpanded=tuple(Address(stable_address(task.address)).prefix for task in self._unexpanded),
             made_up=made_up,
             skipped={name: tasks[-1].label for name, tasks in self._setters.items() if name not in variables},
             reads_other_hosts=any("hostvars" in self._reads[task] for task in (*readers, *running)),
@@ -205,10 +205,10 @@ class Targets:
 
     def _find(self, target: str) -> list[Task]:
         tasks = [task for names in self._names for task in names.find(target)]
-        tasks = tasks or [task for task in self._tasks if task.address.startswith(target + SEPARATOR)]
+        tasks = tasks or [task for task in self._tasks if Address(task.address).is_inside(target)]
         if tasks:
             return tasks
-        if any(target.startswith(task.address + SEPARATOR) for task in self._unexpanded):
+        if any(Address(target).is_inside(task.address) for task in self._unexpanded):
             hint = "the tasks of that include are known only at run time: target the include"
         elif "[" in target and any(names.find(target.rpartition("[")[0]) for names in self._names):
             hint = "a single loop item cannot be a target: target the task"

@@ -7,12 +7,13 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.user import who_am_i
 from pyplay.ledger.documents import APPLIED, update
+from pyplay.ledger.host_records import edit_records, no_longer_rebuilt
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.planning.controller.apply.progress import ApplyFeature
 from pyplay.recording.controller.applied_actions import AppliedActions
 from pyplay.recording.controller.first_reading import read_unchecked
-from pyplay.recording.controller.rebuilt_hosts import findings_of_rebuilt, forget_rebuilt
+from pyplay.recording.controller.rebuilt_hosts import findings_of_rebuilt
 from pyplay.recording.controller.refresh import LastReading
 from pyplay.recording.controller.step_signatures import AppliedSteps
 from pyplay.recording.controller.unread_trees import UnreadTrees
@@ -103,49 +104,39 @@ class Readings(ApplyFeature):
             self._reading.read_after_removals(apply.removed, apply.guard)
         for note in self._reading.record(apply.succeeded):
             apply.console.write_note(note)
-        self._reading.record_command_paths(apply.succeeded, is_partial=apply.is_partial)
+        command_paths = self._reading.command_paths_edit(apply.succeeded, is_partial=apply.is_partial)
+        edit_records(self.recording.ledger, self.recording.stack, command_paths)
 
 
-class Actions(ApplyFeature):
-    """Records which actions the apply has run, so that the next plan can show what differs."""
-
-    def begin(self) -> None:
-        AppliedSteps(self.recording.ledger, self.recording.stack).begin(self.apply.plan)
-
-    def end(self) -> None:
-        apply, ledger, stack = self.apply, self.recording.ledger, self.recording.stack
-        AppliedSteps(ledger, stack).end(apply.plan, apply.succeeded, apply.observer.has_run)
-        AppliedActions(ledger, stack, apply.project.secrets.mask).record(
-            apply.plan,
-            apply.succeeded,
-            apply.observer.has_run,
-            has_all_tasks=not apply.is_partial,
-            has_all_hosts=not apply.project.options.limit,
-        )
-
-
-class Trees(ApplyFeature):
-    """Records the trees that rsync has sent, which have no entries."""
+class HostRecords(ApplyFeature):
+    """Records which actions have run, which trees rsync has sent, and which rebuilt hosts now have this stack."""
 
     def begin(self) -> None:
-        self._trees = UnreadTrees(self.recording.ledger, self.recording.stack)
+        self._trees = UnreadTrees()
+        self._steps = AppliedSteps(self.recording.ledger, self.recording.stack)
+        edit_records(self.recording.ledger, self.recording.stack, self._steps.edit_at_begin(self.apply.plan))
 
     def result_received(self, result: TaskResult) -> None:
         self._trees.add(result)
 
     def end(self) -> None:
-        apply = self.apply
-        self._trees.record(apply.succeeded if apply.is_whole_run else (), apply.project.secrets.mask)
-
-
-class RebuiltHosts(ApplyFeature):
-    """Records which rebuilt hosts now have this stack, and tells the status which other playbooks they lack."""
-
-    def end(self) -> None:
         apply, ledger, stack = self.apply, self.recording.ledger, self.recording.stack
+        mask, has_all_hosts = apply.project.secrets.mask, not apply.project.options.limit
+        edits = [
+            self._steps.edit_at_end(apply.plan, apply.succeeded, apply.observer.has_run),
+            self._trees.edit(apply.succeeded if apply.is_whole_run else (), mask),
+        ]
         if not apply.is_partial:
-            is_complete = not (apply.project.options.limit or apply.unfinished)  # no other host is to get this stack
-            forget_rebuilt(ledger, stack, None if is_complete else apply.succeeded)
+            is_complete = has_all_hosts and not apply.unfinished  # no other host is to get this stack
+            edits.append(no_longer_rebuilt(None if is_complete else apply.succeeded))
+        AppliedActions(ledger, stack, mask).record(
+            apply.plan,
+            apply.succeeded,
+            apply.observer.has_run,
+            has_all_tasks=not apply.is_partial,
+            has_all_hosts=has_all_hosts,
+            together_with=edits,
+        )
         if apply.history is not None:
             for finding in findings_of_rebuilt(apply.project, ledger, stack, apply.plan.hosts):
                 apply.history.add_finding(finding)

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Block
 from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.basis import planned_hosts
@@ -142,7 +142,7 @@ class FirstCheck:
             # If `host` alone stopped, the next host of the play would run the task in its place.
             for other_host in (*new_hosts, *self._waiting):
                 plays = self._plan.hosts[other_host].plays
-                if any(shared_task.startswith(play + SEPARATOR) for play in plays):
+                if any(Address(shared_task).is_inside(play) for play in plays):
                     self._mismatches[other_host][lines] = None
 
     def _request(self, task: Task, host: str, machines: Iterable[str], position: int) -> ComparisonRound:

@@ -49,9 +49,7 @@ FEATURES: Sequence[type[ApplyFeature]] = (
     # The rest follows the removals, because a removal refuses an entry that has changed since the plan.
     features.Triggers,
     features.Readings,
-    features.Actions,
-    features.Trees,
-    features.RebuiltHosts,
+    features.HostRecords,
 )
 
 

@@ -15,7 +15,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from pyplay.base.fork_safety import cached_property
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.overview import DroppedAction, MovedAction
 from pyplay.plan.model.steps import Verdict
@@ -119,9 +119,7 @@ class ChangedActions:
 
     def _is_dropped(self, host: str, action: Action) -> bool:
         """Whether the plan lacks `action` on `host` because of a change in the project."""
-        address = action.address
-        while address and address not in self._tasks:  # find the task, or else the include that loaded it
-            address = address.rpartition(SEPARATOR)[0]
+        address = Address(action.address).nearest(self._tasks)  # the task, or else the include that loaded it
         if not address:
             return True
         task = self._tasks[address]

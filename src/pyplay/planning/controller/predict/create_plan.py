@@ -20,7 +20,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
-from pyplay.language.playbook.addresses import SEPARATOR, spellings, stable_address
+from pyplay.language.playbook.addresses import Address, spellings, stable_address
 from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.locks import busy_warning, running_elsewhere
@@ -389,12 +389,7 @@ def _names_claim(address: str, claim: Claim) -> bool:
         return True
     stable = stable_address(claim.address)  # without the loop items of includes
     wholes = (claim.address, claim.address + claim.item, stable, stable + claim.item)
-    return any(_is_segment_of(address, whole) or _is_segment_of(f"id:{address}", whole) for whole in wholes)
-
-
-def _is_segment_of(text: str, address: str) -> bool:
-    """Whether `text` is one or more whole segments of `address`, as `Web > Copy` is of `site.yml > Web > Copy`."""
-    return f"{SEPARATOR}{text}{SEPARATOR}" in f"{SEPARATOR}{address}{SEPARATOR}"
+    return any(Address(whole).has_steps(address) or _is_segment_of(f"id:{address}", whole) for whole in wholes)
 
 
 def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnostic]:

@@ -18,7 +18,7 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.plan.model.steps import Expectation, Verdict
 from pyplay.planning.controller.predict.guards import Guard, Guards
@@ -88,7 +88,7 @@ class StandingSteps:
         variables = self._shared if task.run_once or task.delegate_facts else host.variables
         variables.update(dict.fromkeys(names_set_by(result), origin))
         if result.includes and steps:
-            host.includes[stable_address(task.address + SEPARATOR)] = origin
+            host.includes[stable_address(Address(task.address).prefix)] = origin
         return steps
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:

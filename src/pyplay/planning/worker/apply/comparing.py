@@ -26,7 +26,7 @@ from pyplay.calls.direct_mode import DirectAccess
 from pyplay.calls.examine import Terms, examine, is_world_readable
 from pyplay.calls.protocol import observing_call
 from pyplay.inspection.by_name import read_by_name
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_other_machine, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT, SENT_FILES
@@ -260,13 +260,11 @@ class ComparisonRun:
 
     def _task_of(self, step: Step) -> Task:
         """Return the task of `step`. If an include has yet to load it, return the include."""
-        address = step.address
-        while address:
+        for address in Address(step.address).lineage():
             without_loop_item = address.rpartition("[")[0]
             for name in (address, without_loop_item):
                 if name in self._terms.tasks:
                     return self._terms.tasks[name]
-            address = address.rpartition(SEPARATOR)[0]
         return self._task
 
     def _remote_of(self, step: Step, environment: Sequence[Any] = ()) -> TaskRemote:
