@@ -389,7 +389,7 @@ def _names_claim(address: str, claim: Claim) -> bool:
         return True
     stable = stable_address(claim.address)  # without the loop items of includes
     wholes = (claim.address, claim.address + claim.item, stable, stable + claim.item)
-    return any(Address(whole).has_steps(address) or _is_segment_of(f"id:{address}", whole) for whole in wholes)
+    return any(Address(whole).has_steps(address) or Address(whole).has_steps(f"id:{address}") for whole in wholes)
 
 
 def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnostic]:
