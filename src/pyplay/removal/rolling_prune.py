@@ -1,7 +1,7 @@
 """Decide when a prune makes the removals of a rolling play, so that a host is restarted only while it is drained.
 
 Where that is safe, a host's orphans go in its own batch, just before the play runs its handlers (see
-`planning.controller.apply.batch_prune`). The others go after all plays, and their handlers stay pending until the next
+`planning.controller.apply.removals`). The others go after all plays, and their handlers stay pending until the next
 apply.
 """
 

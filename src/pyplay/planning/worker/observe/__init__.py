@@ -1,8 +1,8 @@
 """Observe which files change while the commands, scripts and third-party modules of an apply run.
 
 The Runner scans the watched directories around each call (`remote.file_watch`). In the worker, `task_watch` asks for
-that, and adds the answer to the task's result. `overlaps` decides whether a change can be attributed to the task, and
-`scripts` watches the scripts, which run outside the Runner. `observed_summary` has the lines for the end of the apply.
+that, and adds the answer to the task's result. `overlaps` decides whether a change can be attributed to the task.
+`observed_summary` has the lines for the end of the apply.
 
 `ledger.observed_files` records the files, `inspection.observed` compares them, and `removal.undo.observed` restores
 them.

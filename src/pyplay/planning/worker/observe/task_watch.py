@@ -4,17 +4,26 @@ The result's `files` are for the output and the history, and its attachments for
 here alters the task's status, its registered result or its notifications.
 
 `remote.file_watch` describes a host's report on the files that changed during a call.
+
+A `script` runs outside the Runner, so one call begins its watch and one ends it.
+A script must run as it would without the watch, also on a host that has no Python. So no error here fails its task.
 """
 
 from __future__ import annotations
 
+import asyncio
 import json
-from contextlib import nullcontext
+import os
+from contextlib import asynccontextmanager, nullcontext, suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, cast
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.source.shapes import is_list, is_map
+from pyplay.calls.examine import Terms, examine
+from pyplay.calls.protocol import observing_call
 from pyplay.calls.secrecy import holds_secret
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
@@ -23,17 +32,17 @@ from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, O
 from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.ledger.resources.kept import without_text
 from pyplay.planning.worker.observe.overlaps import Overlaps, may_meet_other_hosts
-from pyplay.planning.worker.observe.scripts import watching_script
 from pyplay.recording.worker.attachments import Attachments, LedgerNotes
 from pyplay.recording.worker.claim_metadata import naming_fields
-from pyplay.recording.worker.claiming import Claimant
+from pyplay.recording.worker.claiming import Claimant, machine_behind
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.contract.messages import FileChange
 from pyplay.tasks.file_watch import FileWatch
+from pyplay.tasks.hand_over import LINUX
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import AsyncGenerator, Iterable, Iterator, Sequence
 
     from pyplay.base.source.shapes import Result
     from pyplay.ledger.resources.model import Attributes, Resource
@@ -42,6 +51,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.parts import ItemParts, RunAction
     from pyplay.tasks.remote import TaskRemote
+
 
 _MAX_DIFF_SIZE = 1 << 17  # if `max_diff_size` is larger or unlimited
 _MAX_FILES = 40_000  # all entries of two scans
@@ -52,6 +62,7 @@ _LIMITS = {
     "report": "a task changed too many files to list them",
 }
 _INVALID = "the host's report of changed files is invalid, so the files are not listed"
+_END_SECONDS = 15  # the script may have rebooted the host, or changed its network
 
 
 class _Seen(NamedTuple):
@@ -285,3 +296,51 @@ def _changed_file(fields: Any) -> ChangedFile:
             return ChangedFile(resource, is_public_text=True, texts=(before, after))
         case _:
             return ChangedFile(resource, is_public_text=fields.get("is_public_text") is True, texts=None)
+
+
+@asynccontextmanager
+async def watching_script(recorder: ItemRecorder, watch: FileWatch) -> AsyncGenerator[None]:
+    """Add to `watch` the report on the block, if the host has a Runner for it. Raises HostUnreachable."""
+    refuse_ahead()
+    item, key = recorder.item, os.urandom(8).hex()
+
+    def remote_for(step: str) -> TaskRemote:
+        own_watch = FileWatch({**watch.request, step: key}, watch.reports)
+        request = replace(recorder.probe_request(), check_mode=False, watch=own_watch)
+        return cast("TaskRemote", item.context.remote(replace(request, lost=item.loop_state.lost.get(item.target))))
+
+    has_begun = False
+    remote = remote_for("begins")
+    if remote.request.lost is None:
+        await remote.reach()
+        with suppress(PyplayError):
+            has_begun = await _has_runner(remote) and await _begin(recorder, remote)
+    yield
+    if has_begun:
+        with suppress(PyplayError, TimeoutError):
+            async with asyncio.timeout(_END_SECONDS):
+                await examine(remote_for("ends"), *observing_call(()), Terms())
+
+
+async def _has_runner(remote: TaskRemote) -> bool:
+    """Whether the script's user has a Runner, or gets one without any effect on later tasks. Raises PyplayError."""
+    destination = await remote.resolve()
+    connections = remote.access.connections
+    if destination.connection.plugin is not None or destination.start.has_own_login:  # no Runner outlasts a call
+        return False
+    if connections.is_open(destination):
+        return True
+    # A process of another user would keep a later script from deleting that user.
+    if destination.become is not None and destination.become.user != "root":
+        return False
+    runner = await connections.runner(destination, remote.request.owner)
+    return runner.interpreter.system == LINUX  # elsewhere, a module call hands the host over to ansible-core
+
+
+async def _begin(recorder: ItemRecorder, remote: TaskRemote) -> bool:
+    finding = await examine(remote, *observing_call(()), Terms(identify=True))
+    if finding.machine and recorder.ledger_view is not None:
+        connection, _ = await remote.route()
+        machine = machine_behind(connection, recorder.item.target)
+        recorder.ledger_view.machines.note(machine, finding.machine, connection, recorder.item)
+    return not finding.result.get("failed")
