@@ -159,6 +159,25 @@ def test_the_failure_limits_of_the_play_decide_whether_a_batch_has_failed(site, 
     assert site.contents() == contents
 
 
+@pytest.mark.parametrize(("failing", "never"), [("check", "out"), ("validate", "restart"), ("health", "in")])
+def test_the_failure_limit_stops_the_other_hosts_of_a_batch_at_once(site, failing, never):
+    steps = {"pre_tasks": [event("check"), event("out")], "post_tasks": [event("health"), event("in")]}
+    handlers = [event("validate", listen="Restart"), RESTART]
+    site.start(rolling(serial=3, max_fail_percentage=0, handlers=handlers, **steps))
+    site.run(*APPLY, "-e", "version=2")
+    site.fail(failing, "a")
+    events = site.run(*DRAINING, code=2).split(", ")
+    assert f"{failing} b" in events
+    assert [each for each in events if each.startswith(f"{never} ")] == []
+
+
+def test_the_handlers_of_an_undo_do_not_count_hosts_that_the_run_has_omitted(site):
+    last = RESTART | {"when": "inventory_hostname == ansible_play_hosts[-1]"}
+    site.start(rolling(serial=None, pre_tasks=None, post_tasks=None, handlers=[last]))
+    site.run(*APPLY, "-e", "version=2", "--limit", "a,b")
+    assert site.run(*UNDO, "--run-handlers") == "restart b 111"
+
+
 def test_the_batches_come_from_the_ledger_and_for_an_older_run_from_the_playbook(site):
     site.start(rolling(serial=[1, 2], pre_tasks=None, post_tasks=[event("in", changed_when=False)]))
     site.fail("in", "c")

@@ -175,7 +175,7 @@ class Rehearsal(Observer):
     def lines(self) -> Iterator[str]:
         """Yield the warnings and errors."""
         for heading, problems in (("Warning", self.warnings), ("Error", self.errors)):
-            yield from (f"{heading}: on {join_names(hosts)}, {text}." for text, hosts in problems.items())
+            yield from (f"{heading}: on {join_names(hosts)}, {text.rstrip('.')}." for text, hosts in problems.items())
 
 
 class _Prompts(Observer):

@@ -336,7 +336,7 @@ class RemovalHandlers:
         needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
         plays = [play for play in runs.plays if needs_all_plays or play.address in addresses]
         try:
-            failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts))
+            failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts), is_limited=True)
             pending.end_includes(() if failed else hosts)
         finally:
             self._save({host: {} for host in hosts})  # a handler that has run may listen to a deferred name, too

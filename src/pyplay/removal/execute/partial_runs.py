@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_map
+from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.sections import Section
@@ -108,19 +109,29 @@ class PartialRuns(Observer):
         self._preparation = targets_of(self.project, hosts).preparation(is_safe, self.with_sections)
         return self._preparation
 
-    def run(self, plays: Iterable[Play], hosts: Collection[str], observer: Observer, selects: Selects) -> set[str]:
+    def run(
+        self,
+        plays: Iterable[Play],
+        hosts: Collection[str],
+        observer: Observer,
+        selects: Selects,
+        *,
+        is_limited: bool = False,
+    ) -> set[str]:
         """Within a batch, run the tasks that `selects` accepts on `hosts`, and return those hosts that have failed.
 
+        If the run `is_limited`, `ansible_play_hosts` has no other hosts, whose facts may be unknown.
         Raises AuthorError.
         """
         workers = self.workers()
         observer = OnHosts(observer, hosts)
         with self._recording.recorder.observing(observer) if self._recording else nullcontext(observer) as observed:
             context = replace(workers.context, observer=observed, targeted=selects)
+            if is_limited:
+                context = replace(context, options=replace(context.options, limit=HostNames(",".join(hosts))))
             context = workers.guard.watching(context, workers.session)
             for play in plays:
-                # That limit is about the whole batch, of which `hosts` may be only some.
-                if not PlayRun(context, replace(play, max_fail_percentage=None)).run().goes_on:
+                if not PlayRun(context, play).run().goes_on:
                     break
         return context.failed_hosts.out_of_run.intersection(hosts)
 
