@@ -36,3 +36,7 @@
     has: '\./t:\d+:(|\[\w\]|\w=\d)'
     lacks: '\./t:\d+:(|\[\w\]|\w=\d)'
     lines: '^again\.(diff|msg)'
+0.10.0:
+  - reason: A plan hides the digest of a line in a private file, so the same work has another name.
+    case: lineinfile
+    lines: '^only the new plan has .*#line:\(hidden\)$'
