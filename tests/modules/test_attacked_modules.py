@@ -225,7 +225,6 @@ ALLOWED = {
     ("src/pyplay/remote/module_utils/undo/snapshots.py", "os.setxattr"): "a descriptor",
     ("src/pyplay/remote/module_utils/undo/snapshots.py", "os.utime"): "a descriptor",
     ("src/pyplay/remote/module_utils/copies.py", "os.utime"): "a descriptor",
-    ("src/pyplay/remote/module_utils/validation.py", "os.symlink"): "made anew, in a new private directory",
     ("src/pyplay/remote/module_utils/urls.py", "tempfile.mkstemp"): "made anew",
     ("src/pyplay/remote/module_utils/scratch.py", "os.mkdir"): "made anew",
 }

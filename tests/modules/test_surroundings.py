@@ -68,8 +68,13 @@ def test_a_checkers_edits_are_installed(module: RunModule, tmp_path: Path, comma
     assert ((tmp_path / "f").read_text(), (tmp_path / "f").stat().st_mode) == ("new\n", 0o100640)
 
 
-def test_a_checker_sees_the_final_mode(module: RunModule, tmp_path: Path) -> None:
-    command = """sh -c 'test -n "$(find "%s" -perm 440)"'"""
+@pytest.mark.parametrize("home", ["home", "my home"])
+def test_a_checker_sees_the_final_mode(
+    module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, home: str
+) -> None:
+    (tmp_path / home).mkdir()
+    monkeypatch.setenv("HOME", str(tmp_path / home))
+    command = """sh -c 'test -n "$(find %s -perm 440)"'"""
     assert not module("copy", content="new", dest=tmp_path / "f", mode="0440", validate=command).get("failed")
 
 

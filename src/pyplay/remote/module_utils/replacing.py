@@ -225,12 +225,14 @@ class Replacement:
 
         try:
             self._set_final_attributes(None, None, Changes())
-            copy = self._copy_for_checker()
-            result = validation.run(command, copy, self.path)
-            os.chmod(copy, 0o600)
-            if files.checksum(copy) != self.checksum:
-                self._rewrite_from(copy)
-            os.unlink(copy)
+            # Many checkers need the target's extension.
+            with validation.path_for_copy(temporaries.shortened(os.path.splitext(self.base)[1])) as copy:
+                self._copy_to(copy)
+                result = validation.run(command, copy, self.path)
+                os.chmod(copy, 0o600)
+                if files.checksum(copy) != self.checksum:
+                    self._rewrite_from(copy)
+                os.unlink(copy)
         except OSError as error:
             return files.fail(self.path, "cannot replace %s: %s" % (self.path, error.strerror or error))
         return result
@@ -242,15 +244,11 @@ class Replacement:
         with open(path, "rb") as stream:
             copy_stream(stream, self)
 
-    def _copy_for_checker(self) -> str:
-        """Return the path of a private copy of the content. It has the target's extension, which many checkers need."""
-        extension = temporaries.shortened(os.path.splitext(self.base)[1])
-        path = os.path.join(scratch.directory(), "source" + extension)
+    def _copy_to(self, path: str) -> None:
         file_stat = os.fstat(self.fd)
         with Replacement(path, tidy=False) as copy:
             self.pass_to(copy)
             copy.commit_as("", file_stat)
-        return path
 
     def _set_final_attributes(self, initial_mode: "Any", gid: "Any", changes: Changes) -> None:
         """Give the temporary file its final attributes.

@@ -2,9 +2,14 @@
 
 import os
 import shlex
+from contextlib import contextmanager
 
 from pyplay.remote.module_utils import process, scratch
 from pyplay.remote.module_utils.module import ModuleFailed
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
 
 
 def run(command: str, temporary: str, path: str) -> dict:
@@ -18,13 +23,6 @@ def run(command: str, temporary: str, path: str) -> dict:
         words = shlex.split(command)
     except ValueError as error:
         raise ModuleFailed("Invalid command syntax in validate: %s: %s" % (error, command), {}) from None
-    has_script = words[0].endswith("sh") or any("%s" in word and " " in word for word in words)
-    if has_script and shlex.quote(temporary) != temporary:
-        return _run_on_link(words, temporary, path)
-    return _run(words, temporary, path)
-
-
-def _run(words: list, temporary: str, path: str) -> dict:
     words = [os.path.expanduser(os.path.expandvars(word)) for word in words]
     argv = ["%".join(part.replace("%s", temporary) for part in word.split("%%")) for word in words]
     try:
@@ -41,13 +39,18 @@ def _run(words: list, temporary: str, path: str) -> dict:
     return {"rc": rc, "stdout": out, "stderr": err}
 
 
-def _run_on_link(words: list, staged: str, path: str) -> dict:
-    """Check `staged` through a link whose path needs no quotes. That of `remote_tmp` may need them."""
+@contextmanager
+def path_for_copy(extension: str) -> "Iterator[str]":
+    """Yield a private path for the checker's copy, which a script in the command can use without quotes.
+
+    It is in `remote_tmp`, unless that directory's path needs them. Raises OSError.
+    """
+    name = "source" + (extension if shlex.quote(extension) == extension else "")
+    if shlex.quote(scratch.directory()) == scratch.directory():
+        yield os.path.join(scratch.directory(), name)
+        return
     directory = scratch.make_directory(list(scratch.SYSTEM_TMPDIRS))
     try:
-        extension = os.path.splitext(staged)[1]
-        link = os.path.join(directory, "new" + (extension if shlex.quote(extension) == extension else ""))
-        os.symlink(staged, link)
-        return _run(words, link, path)
+        yield os.path.join(directory, name)
     finally:
         scratch.remove_tree(directory)
