@@ -50,6 +50,11 @@ def flushes_handlers(task: Task) -> bool:
     return task.kind is TaskKind.META and task.args.get("_raw_params") == "flush_handlers"
 
 
+def refreshes_inventory(task: Task) -> bool:
+    """Whether `task` is a `meta: refresh_inventory`."""
+    return task.kind is TaskKind.META and task.args.get("_raw_params") == "refresh_inventory"
+
+
 def force_handlers(blocks: Sequence[Block]) -> list[Block]:
     """Restructure `blocks` so that pending handlers run at the end of each section, even after a failure.
 

@@ -47,6 +47,11 @@ class VarsFiles:
         self._merged: dict[tuple[str, ...], dict[str, Any]] = {}
         self._undefined: dict[str, list[UndefinedError]] = {}  # by host: why entries are skipped
 
+    @property
+    def paths(self) -> set[str]:
+        """The paths that were searched for the files."""
+        return {path for stamps in self._stamps.values() for path in stamps}
+
     def read(self, hosts: Iterable[str]) -> list[str]:
         """Load the files for `hosts`, or once for all hosts if the names do not vary.
 

@@ -159,9 +159,8 @@ def task_at_a(text="copy:"):
 
 
 def applier_of(*steps, store=None, strict=False, **host):
-    return ApplyObserver(
-        Plan(hosts={"h": HostPlan(steps=steps, **host)}), store or Store(), ApplyOptions(strict=strict)
-    )
+    project = SimpleNamespace(store=store or Store())
+    return ApplyObserver(Plan(hosts={"h": HostPlan(steps=steps, **host)}), project, ApplyOptions(strict=strict))
 
 
 def after(applier, *results, task="copy:"):

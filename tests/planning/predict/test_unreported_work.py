@@ -39,5 +39,14 @@ def test_the_removal_of_what_a_listed_task_may_leave_is_listed(pyplay, makers):
 @pytest.mark.parametrize(("is_handler", "verdict"), [(True, Verdict.ACTION), (False, Verdict.NONE)])
 def test_a_notified_reload_of_systemd_is_an_action(is_handler, verdict):
     task = SimpleNamespace(resolved_action="ansible.builtin.systemd", kind=TaskKind.HANDLER if is_handler else None)
-    judged = judge(task, {"daemon_reload": True}, {"changed": False}, (), Forecast(), read_only=False, unsure=False)
+    judged = judge(
+        task,
+        {"daemon_reload": True},
+        {"changed": False},
+        (),
+        Forecast(),
+        read_only=False,
+        unsure=False,
+        earlier_work="",
+    )
     assert judged.verdict is verdict

@@ -70,6 +70,11 @@ class Address(NamedTuple):
         """Return the first of its `lineage` that is among `addresses`, or ""."""
         return next((text for text in self.lineage() if text in addresses), "")
 
+    def loaded_in(self, addresses: Container[str]) -> str:
+        """Like `nearest`, for the addresses of loaded tasks, which lack the key of an include's loop item."""
+        names = (name for text in self.lineage() for name in (text, text.rpartition("[")[0]))
+        return next((name for name in names if name in addresses), "")
+
     @property
     def parent(self) -> Address:
         """The address without its last step."""

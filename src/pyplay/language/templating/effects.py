@@ -91,6 +91,9 @@ _PLUGIN_EFFECTS: dict[str, Effects] = dict.fromkeys(
     ),
     UNDECLARED._replace(reads=Reads.NOTHING),
 )  # fmt: skip
+_PLUGIN_EFFECTS.update(
+    (f"community.general.random_{kind}", UNDECLARED._replace(reads=Reads.RANDOM)) for kind in ("pet", "string", "words")
+)
 _BUILT_IN: dict[str, tuple[Mapping[str, Any], ...]] = {
     "filter": (FILTERS, vars(defaults)["DEFAULT_FILTERS"]),
     "test": (TESTS, vars(defaults)["DEFAULT_TESTS"]),

@@ -352,6 +352,7 @@ class TemplateEnvironment:
 
     jinja_class = JinjaEnvironment
     compiled_class = Compiled
+    may_write = True  # whether a lookup may create or change a file
 
     def __init__(
         self,

@@ -9,9 +9,10 @@ import jinja2
 
 from pyplay.base.source import inputs
 from pyplay.base.source.text import Trusted
+from pyplay.language.templating.effects import Effects, Reads
 from pyplay.language.templating.lookup_call import call_lookup
 from pyplay.language.templating.marks import lazy
-from pyplay.language.templating.read_hook import report_clock
+from pyplay.language.templating.read_hook import Call, report_clock
 from pyplay.language.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -38,11 +39,16 @@ def query(context: ScopeContext, name: str, /, *terms: Any, **options: Any) -> A
     return call_lookup(_templar(context), name, list(terms), options, wantlist=True)
 
 
-def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
+@jinja2.pass_environment
+def now(environment: Any, utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
     """Return the current local or UTC time as a naive datetime, or as a string if the format `fmt` is given."""
+
+    def read() -> Any:
+        moment = inputs.answer(("clock", utc), lambda: dt.datetime.now(dt.UTC if utc else None).replace(tzinfo=None))
+        return moment.strftime(fmt) if fmt else moment
+
     report_clock()
-    moment = inputs.answer(("clock", utc), lambda: dt.datetime.now(dt.UTC if utc else None).replace(tzinfo=None))
-    return moment.strftime(fmt) if fmt else moment
+    return environment.owner.reader(Call("function", "now", Effects(Reads.CLOCK), ((utc, fmt), None)), read)
 
 
 def undef(hint: object = None) -> Undefined:

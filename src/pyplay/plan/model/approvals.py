@@ -10,6 +10,7 @@ Steps are indexed by their stable address, so the copies of an included task are
 from __future__ import annotations
 
 from collections import defaultdict
+from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.addresses import Address, stable_address
@@ -72,6 +73,11 @@ class Approvals:
         must have been called.
         """
         return (step.guessed and not step.rests_on_answer) or self.is_confirmed(host, step)
+
+    def follows_own_work(self, host: str, step: Step) -> bool:
+        """Whether an earlier step of `host` may change the machine of `step`."""
+        earlier = takewhile(lambda each: each is not step, self.host(host).steps)
+        return any(each.scope == step.scope and (each.counts_as_work or each.may_write) for each in earlier)
 
     def awaits(self, host: str, attempt: Attempt | None) -> bool:
         """Whether the plan has an undecided step in the retried block of `attempt`, so that its reads may change."""

@@ -85,6 +85,8 @@ def is_marked_read_only(task: Task, templar: Templar, settings: Settings) -> boo
         return not flag(templar, task.check_mode, "check_mode", default=False)
     if flag(templar, task.check_mode, "check_mode", default=True):  # it lacks `check_mode: false`
         return False
+    if traits.is_temporary(task, task.args):  # later tasks would find a file that no task has filled
+        return False
     return traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
 
 

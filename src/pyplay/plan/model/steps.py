@@ -192,6 +192,7 @@ class Step:
             predicted as if the earlier one wrote nothing. The apply does not rely on that assumption.
         follows_other_hosts: The plan has earlier work on another machine, which may affect what the step has found.
             For example, a restart moves a cluster's leader, or a new database is replicated.
+        follows_work: The step gathers facts after a task that may change something on any machine.
         ran: The plan has run the step for real, since it only reads.
         irreversible: No undo takes back what the step changes, as with a command.
         private: The task has `no_log`.
@@ -240,6 +241,7 @@ class Step:
     may_write: bool = False
     guessed: bool = False
     follows_other_hosts: bool = False
+    follows_work: bool = False
     ran: bool = False
     irreversible: bool = False
 
@@ -297,9 +299,19 @@ class Step:
         return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
 
     @property
+    def may_get_work(self) -> bool:
+        """Whether the step has nothing to do now, but may well have in the apply, as after a refresh of packages."""
+        return self.verdict is Verdict.NONE and not (self.settled or self.is_expected_idle)
+
+    @property
     def is_idle(self) -> bool:
         """Whether the step is certain to change nothing, apart from a replacement."""
         return self.settled and self.verdict in (Verdict.NONE, Verdict.READ)
+
+    @property
+    def may_outdate_reads(self) -> bool:
+        """Whether a read after this step may give another result than one before it."""
+        return self.verdict is not Verdict.FAILURE and not self.is_idle
 
     @property
     def is_expected_idle(self) -> bool:
@@ -478,7 +490,7 @@ class Plan:
         return (
             bool(self.undecided_plays)
             or self.orphans.has_work
-            or any(step.counts_as_work for host in planned for step in host.steps)
+            or any(step.counts_as_work or step.may_get_work for host in planned for step in host.steps)
             or any(replacement.surely_removes and replacement.removals for _, _, replacement in self.replacements)
         )
 

@@ -11,6 +11,8 @@ import posixpath
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
@@ -31,6 +33,7 @@ PLAY_HOSTS = frozenset({"ansible_play_batch", "ansible_play_hosts", "play_hosts"
 PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
 """Finds the absolute paths in a command line."""
 
+_PACKAGE_MODULES = ("apt", "dnf", "dnf5", "package", "yum")
 _REFRESH_OPTIONS = frozenset({
     "allow_unauthenticated", "cache_valid_time", "expire-cache", "force_apt_get", "lock_timeout",
     "update-cache", "update_cache", "update_cache_retries", "update_cache_retry_max_delay", "use", "use_backend",
@@ -92,7 +95,34 @@ def is_harmless(task: Task, args: ModuleOptions) -> bool:
 
 def _only_refreshes(module: str, args: ModuleOptions) -> bool:
     """Whether a call of `module` does no more than refresh the lists of available packages."""
-    return module in ("apt", "dnf", "dnf5", "package", "yum") and bool(args) and _REFRESH_OPTIONS.issuperset(args)
+    return module in _PACKAGE_MODULES and bool(args) and _REFRESH_OPTIONS.issuperset(args)
+
+
+def refresh_options(args: ModuleOptions) -> ModuleOptions:
+    """Return those of `args` that refresh the lists of available packages. There are none if the call does not."""
+    refreshes = any(_may_be_set(args.get(name)) for name in ("cache_valid_time", "update-cache", "update_cache"))
+    return {name: args[name] for name in _REFRESH_OPTIONS & args.keys()} if refreshes else {}
+
+
+def upgrades_packages(task: Task, args: ModuleOptions) -> bool:
+    """Whether `task` upgrades the system's packages to the latest versions in the package lists."""
+    state = args.get("state")
+    is_latest = isinstance(state, str) and state == "latest"
+    return traits_of(task.resolved_action).name in _PACKAGE_MODULES and (is_latest or _may_be_set(args.get("upgrade")))
+
+
+def _may_be_set(option: Any) -> bool:
+    return isinstance(option, Unknown) or (bool(option) and read_boolean(option) is not False)
+
+
+def may_ask_server(task: Task, args: ModuleOptions) -> bool:
+    """Whether `task` may ask a server, even in check mode. Any third-party code may."""
+    action = traits_of(task.resolved_action)
+    has_url = any(isinstance(value, str) and "://" in value for value in _values_of(args))
+    names_url = has_url and not (action.exact_check or action.whole_file)
+    is_other_collection = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
+    fetches_source = action.moving_source  # such as a URL or a git branch
+    return is_other_collection or fetches_source or names_url
 
 
 def is_temporary(task: Task, args: ModuleOptions) -> bool:
@@ -133,10 +163,14 @@ def paths_to_follow(args: ModuleOptions) -> list[str]:
 
 
 def _paths_as_written(args: ModuleOptions) -> list[str]:
+    return [value for value in _values_of(args) if _is_path(value)]
+
+
+def _values_of(args: ModuleOptions) -> list[Any]:
     values: list[Any] = []
     for value in args.values():
         values += value if is_list(value) else [value]
-    return [value for value in values if _is_path(value)]
+    return values
 
 
 def interfering_task(task: Task, args: ModuleOptions, forecast: Forecast) -> str:

@@ -24,7 +24,7 @@ from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.plan.model.reversibility import is_saved, why_irreversible
-from pyplay.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
+from pyplay.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, may_keep_content
 from pyplay.plan.model.values import may_become
 from pyplay.plan.render.arguments import ShownArguments
 from pyplay.plan.render.overview import overview_document
@@ -150,6 +150,10 @@ def _step(
         lacks_undo=step.irreversible and traits_of(step.action).is_third_party,
         hides_text=is_private_file or _has_hidden_digest(step, hide),
     )
+
+    def describe_change(resource: Resource) -> dict[str, Any]:
+        return describe(resource) | ({"change": Change.NONE.value} if _may_stay(step, resource) else {})
+
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
         resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
@@ -159,7 +163,7 @@ def _step(
         for resource in call.resources
         if resource.id.kind == "path" and resource.change is Change.REMOVE
     ]
-    preview = list(map(describe, step.outlook.preview))
+    preview = list(map(describe_change, step.outlook.preview))
     condition = {}
     if step.undecided.condition:
         condition = {"condition": HIDDEN if step.private else hide(step.undecided.condition)}
@@ -182,13 +186,26 @@ def _step(
         "open_ended": step.open_ended,
         "new": step.is_new,
         **_if_set(standing=step.standing, on_device=step.on_device),
-        "resources": list(map(describe, resources)),
+        "resources": list(map(describe_change, resources)),
         **_if_set(may_remove=may_remove, preview=preview, uncompared=_has_uncompared_files(step)),
         **_if_set(may_write=step.may_write, irreversible=step.irreversible and has_ledger),
         **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": hide(counted(diff)) if is_private_file else diff,
     }
+
+
+def _may_stay(step: Step, resource: Resource) -> bool:
+    """Whether `resource` is a file whose new content is unknown, and nothing that is known says that it changes."""
+    if not may_keep_content(resource) or step.is_uncertain or step.replacement or resource.id in step.recreated:
+        return False
+    is_updated_now = any(each.changes and not may_keep_content(each) for each in step.outlook.preview)
+    return not is_updated_now and all(map(_may_be_empty, step.diffs))
+
+
+def _may_be_empty(diff: Mapping[str, Any]) -> bool:
+    before, after = diff.get("before"), diff.get("after")
+    return not (isinstance(before, str) and isinstance(after, str)) or may_become(after, before)
 
 
 def _has_hidden_digest(step: Step, hide: Callable[[Any], Any]) -> bool:
@@ -371,7 +388,8 @@ def _totals(host: HostPlan) -> dict[str, int]:
             if step.replacement.change is Change.UPDATE:  # otherwise its removals are part of a "replace"
                 counts["remove"] += sum(removal.changes for removal in step.replacement.removals)
         if step.verdict in (Verdict.NONE, Verdict.CHANGE):
-            changes = [step.change_of(resource) for resource in step.resources if resource.change is not Change.READ]
+            resources = (each for each in step.resources if each.change is not Change.READ)
+            changes = [Change.NONE if _may_stay(step, each) else step.change_of(each) for each in resources]
             changes = changes or [Change.NONE]  # a step without resources counts once
             counts.update(total_of(change, settled=step.settled) for change in changes)
         elif step.counts_as_work:  # an action or an undecided step, unless it is harmless

@@ -8,6 +8,6 @@ renders `motd.j2`, which has a `{{ 60 | random }}`, and that somebody edits the 
 3. `capture` finishes the snapshot. `extra_files` adds the files that undecided tasks may read.
 4. The apply installs a `Replay` (`replay`), which answers with the stored text and the same number.
 
-`view` has what `Recorder` and `Replay` share. `assumed_sources` notices if a task of the apply itself rewrites the
-template. Credentials are never stored, and are read afresh.
+`view` has what `Recorder` and `Replay` share. `observations` decides what the apply reads again, because its own tasks
+may have changed it. Credentials are never stored, and are read afresh.
 """

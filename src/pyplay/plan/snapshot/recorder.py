@@ -16,7 +16,6 @@ import datetime as dt
 import errno
 import json
 import os
-import re
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -25,7 +24,6 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs, paths
 from pyplay.base.source.inputs import PASSWORD
-from pyplay.base.source.prefixes import short_name
 from pyplay.language.templating.unknowns.present import has_assumed
 from pyplay.plan.model.codec import encode
 from pyplay.plan.model.snapshot import (
@@ -40,6 +38,7 @@ from pyplay.plan.model.snapshot import (
     file_digest,
     records_of,
 )
+from pyplay.plan.snapshot.observations import tells_time
 from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.view import SnapshotView
 
@@ -54,7 +53,6 @@ CREDENTIAL = "credential"
 
 # Larger files are read once, when the plan ends. Otherwise every worker would hold and send a copy.
 _MAX_EAGER_BYTES = 1 << 20
-_DATE_COMMAND = re.compile(r"""date( -u| --utc| -I\w*| --iso-8601[=\w]*)*( ['"]?\+[\w%:./ '"-]+)?""")
 
 
 class Recorder(SnapshotView):
@@ -106,7 +104,7 @@ class Recorder(SnapshotView):
         # Unknown values and plugins' own objects cannot be stored. The apply computes them again.
         with suppress(TypeError):
             self._add(key, encode(value))
-        if _only_tells_time(question):
+        if tells_time(question):
             self._add(f"{CLOCK} {key}", None)
 
     def take_records(self) -> Mapping[str, Any] | None:
@@ -158,15 +156,6 @@ class Recorder(SnapshotView):
         )
         # Answers are stored as JSON, so look for a secret as JSON escapes it, without the quotes.
         return tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
-
-
-def _only_tells_time(question: inputs.Question) -> bool:
-    """Whether `question` is a lookup such as `lookup('pipe', 'date +%s')`."""
-    match question:
-        case ("lookup", str(name), [str(command)], _):
-            return short_name(name) == "pipe" and _DATE_COMMAND.fullmatch(command) is not None
-        case _:
-            return False
 
 
 def _read_large_file(path: str, large: LargeFile, *, whole: bool) -> bytes | LargeFile:

@@ -55,12 +55,12 @@ class ReplayKey:
     cannot be nested for the same replay key.
     """
 
-    __slots__ = ("_before", "_counts", "_name", "_state")
+    __slots__ = ("_before", "_counts", "_state", "name")
 
     def __init__(
         self, name: tuple[Any, ...] = (), state: RenderState | None = None, counts: dict[str, int] | None = None
     ) -> None:
-        self._name = name
+        self.name = name
         self._state = state
         self._counts = counts or {}
 
@@ -73,12 +73,12 @@ class ReplayKey:
 
     def continuation(self) -> Callable[[RenderState], ReplayKey]:
         """Return a picklable function that makes a copy of this key for the render state of another process."""
-        return partial(type(self), self._name, counts=dict(self._counts))
+        return partial(type(self), self.name, counts=dict(self._counts))
 
     def next_key(self, question: Question) -> str:
         """Return the key for the value of the read `question`. Each repetition gets another one."""
         templates = [label for _, _, label in self._state.stack] if self._state else []
-        key = key_of((*question, self._name, templates))
+        key = key_of((*question, self.name, templates))
         count = self._counts.get(key, 0) + 1
         self._counts[key] = count
 

@@ -33,7 +33,7 @@ from pyplay.base.config.settings import SETTINGS
 from pyplay.base.source import inputs
 from pyplay.language.templating.read_hook import PLUGIN_CALL
 from pyplay.plan.model.codec import decode
-from pyplay.plan.model.snapshot import CONTENT, LISTING, OF_PATHS, VARIABLE, Failure, Snapshot
+from pyplay.plan.model.snapshot import CONTENT, LISTING, OF_PATHS, VARIABLE, Failure, Snapshot, records_of
 from pyplay.plan.snapshot.replay_keys import (
     CURRENT,
     LIVE,
@@ -196,6 +196,10 @@ class SnapshotView(inputs.InputView, ABC):
                 return value
         # Decode the record even if it was just made, so that two threads that ask at once both get the first answer.
         return decode(self.records[key], self._vault)
+
+    def answers(self, kind: str) -> list[Any]:
+        """Return all recorded answers to the questions of this `kind`."""
+        return [decode(record, self._vault) for _, record in records_of(self.records, kind)]
 
     def use_vault(self, vault: VaultSecrets | None) -> None:
         """Set the vault that decrypts values in recorded answers.

@@ -60,6 +60,14 @@ ANY_VARIABLE = "*"
 
 
 @dataclass(frozen=True, slots=True)
+class Upcoming:
+    """The ids of the tasks that a host has yet to run in its play, and the variables that may differ by then."""
+
+    task_ids: tuple[int, ...]
+    variables: frozenset[str]
+
+
+@dataclass(frozen=True, slots=True)
 class UncheckedRound(Round):
     """A round that is sent during an apply, for a host whose plan is open-ended, or after a host has stopped.
 
@@ -67,9 +75,16 @@ class UncheckedRound(Round):
     plan. `ANY_VARIABLE` in that set stands for all variables.
 
     `lost` names, by stopped host, the variables that it will not set. `departed` are the stopped hosts of the play.
+    `upcoming` asks for the later tasks to be checked first, because a read of the host differs from the plan.
     """
 
     unplanned: bool = False
     variables: frozenset[str] = frozenset()
     lost: Mapping[str, frozenset[str]] | None = None
     departed: tuple[str, ...] = ()
+    upcoming: Upcoming | None = None
+
+
+def as_unchecked(work: Round) -> UncheckedRound:
+    """Return `work` as a round to which more can be added."""
+    return work if isinstance(work, UncheckedRound) else UncheckedRound(work.task_id, work.hosts, work.position)

@@ -1,6 +1,6 @@
 """The `password` lookup, which generates passwords and stores them in files on the controller."""
 
-# ruff: noqa: PTH118, PTH120, PTH100, PTH111  # pathlib would normalize the paths
+# ruff: noqa: PTH118, PTH120, PTH100, PTH111, PTH123  # pathlib would normalize the paths
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import fcntl
 import os
 import random
 import string
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, BinaryIO
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -111,6 +111,8 @@ def _lookup_term(term: str, base: PasswordSpec, call: LookupCall) -> str:
 def _get_password(path: str, spec: PasswordSpec, call: LookupCall) -> str:
     if path == _NULL_PATH:
         stored = _add_hash_parameters(StoredPassword(make_password(spec)), spec)
+    elif not call.templar.environment.may_write:
+        stored = _load(path, spec)
     else:
         inputs.note_path(path)
         os.makedirs(os.path.dirname(os.path.abspath(path)), mode=0o700, exist_ok=True)  # noqa: PTH103
@@ -118,6 +120,25 @@ def _get_password(path: str, spec: PasswordSpec, call: LookupCall) -> str:
             stored = _load_or_create(fd, spec)
     call.keep_secret(stored.password)
     return _hash_password(stored, spec) if spec.encrypt else stored.password
+
+
+def _load(path: str, spec: PasswordSpec) -> StoredPassword:
+    """Return the stored password for a plan. Raises UnknownUseError if the file lacks any requested part."""
+    from pyplay.language.templating.unknowns.value import Unknown  # noqa: PLC0415  # only plans need it
+
+    inputs.note_path(path)
+    inputs.refuse_special(path)
+    stored = None
+    with contextlib.suppress(FileNotFoundError), open(path, "rb") as stream:
+        stored = _read(stream)
+    if stored is None or _add_hash_parameters(stored, spec) != stored:
+        Unknown("a password that the apply generates").refuse()
+    return stored
+
+
+def _read(stream: BinaryIO) -> StoredPassword | None:
+    line = inputs.read_rest(stream).decode("utf-8", "surrogateescape")
+    return StoredPassword.parse(line) if line.strip("\n") else None
 
 
 @contextlib.contextmanager
@@ -137,8 +158,7 @@ def _open_locked(path: str) -> Generator[int]:
 def _load_or_create(fd: int, spec: PasswordSpec) -> StoredPassword:
     """Return the stored password, first generating and saving any requested part that is missing."""
     with open(fd, "r+b", closefd=False) as stream:
-        line = inputs.read_rest(stream).decode("utf-8", "surrogateescape")
-        before = StoredPassword.parse(line) if line.strip("\n") else None
+        before = _read(stream)
         after = _add_hash_parameters(before or StoredPassword(make_password(spec)), spec)
         if after != before:
             stream.seek(0)

@@ -268,6 +268,7 @@ class PlanEnvironment(TemplateEnvironment):
 
     jinja_class = _JinjaEnvironment
     compiled_class = _Compiled
+    may_write = False
 
 
 def _propagate_unknowns(name: str, function: Callable[..., Any]) -> Callable[..., Any]:

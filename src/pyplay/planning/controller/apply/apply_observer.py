@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import cached_property
@@ -34,6 +34,7 @@ from pyplay.plan.render.contradictions import halting_result
 from pyplay.plan.render.document import HIDDEN
 from pyplay.plan.render.plan_text import pluralize
 from pyplay.plan.snapshot.replay_keys import ReplayOnly, UnrecordedQuestion
+from pyplay.planning.controller.apply.changed_variables import ChangedVariables
 from pyplay.planning.controller.apply.observed_summary import WatchSummary
 from pyplay.planning.controller.apply.preflight import FirstCheck
 from pyplay.planning.worker.apply.changed_reads import (
@@ -43,6 +44,7 @@ from pyplay.planning.worker.apply.changed_reads import (
     explanation,
     source_of,
 )
+from pyplay.planning.worker.apply.later_stops import LaterTasks
 from pyplay.planning.worker.apply.stopped_hosts import StoppedHosts
 from pyplay.planning.worker.apply.task_checks import CAUSED_BY_PLAYBOOK, ApplyOptions
 from pyplay.planning.worker.apply.transfers import unlisted_deletions, unlisted_files
@@ -50,6 +52,7 @@ from pyplay.planning.worker.apply.unplanned import UnplannedTasks
 from pyplay.recording.worker.attachments import steps_of
 from pyplay.recording.worker.trigger_history import TriggerHistory
 from pyplay.scheduler.context import Observer
+from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
@@ -58,10 +61,11 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play, Task
     from pyplay.language.templating.conditional import ConditionResult
     from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.store import Store
     from pyplay.ledger.resources.model import Resource
     from pyplay.plan.model.replacements import Replacement
     from pyplay.plan.model.steps import Transfer
+    from pyplay.run.project import Project
+    from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext, TemplarSource
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.executor import StoppedTask
@@ -102,18 +106,20 @@ class ApplyObserver(Observer):
     """Observes the apply of `plan`.
 
     `contradicted` maps each host that no longer matched the plan to the result that stopped it. `unshown` holds, by
-    host, a line for each change that the plan did not show. `store` holds the run's variables, and `answers` what its
+    host, a line for each change that the plan did not show. `answers` holds what
     `vars_prompt` got, by the play's address and the variable.
     """
 
-    def __init__(self, plan: Plan, store: Store, options: ApplyOptions) -> None:
+    def __init__(self, plan: Plan, project: Project, options: ApplyOptions) -> None:
         self.plan = plan
-        self._store = store
+        self._store = project.store
         self._is_strict = options.strict
         self._approvals = Approvals(plan)  # finds the planned steps of a task
         self._first_check = FirstCheck(plan, options)  # compares each host before its tasks
         self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
+        self._changed_variables = ChangedVariables(project, self.unplanned)
         self._stopped = StoppedHosts(plan)
+        self._later_tasks = LaterTasks(self._store, self._stopped.missing)
         self.stopped_in_always: dict[str, TaskResult] = {}  # the second contradiction of a host
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.answers: dict[tuple[str, str], object] = {}
@@ -169,15 +175,30 @@ class ApplyObserver(Observer):
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return the messages that send `task` to the workers, annotated with what the plan could not predict."""
-        del iterator
+        self._changed_variables.update()
         if not _only_reads(task):
             self._unanswered.update({(host, task.address): task for work in rounds for host in work.hosts})
-        return self._first_check.rounds(task, rounds) or self._stopped.rounds(self.unplanned.rounds(task, rounds))
+        if comparisons := self._first_check.rounds(task, rounds):
+            return comparisons
+        rounds = self._stopped.rounds(self.unplanned.rounds(task, rounds))
+        return rounds if _only_reads(task) else self._later_tasks.rounds(iterator, task, rounds)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Note the hosts of the play."""
-        del play
         self._stopped.play_began(hosts, self.contradicted)
+        self._later_tasks.play_began(play)
+
+    def batch_made(self, batch: object) -> None:
+        """Note the batch, for the files of its variables."""
+        self._changed_variables.batch_made(cast("Batch", batch))
+
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
+    ) -> None:
+        """Note a refresh of the inventory, which may show what earlier tasks have done."""
+        del iterator, hosts, handlers
+        if refreshes_inventory(task) and self.may_have_acted:
+            self._changed_variables.refresh_began()
 
     def runs_always(self, host: str) -> bool:
         """Whether `host` has stopped at a contradiction. Its `always` tasks may return it to a load balancer."""
@@ -192,7 +213,6 @@ class ApplyObserver(Observer):
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
         """Compare the hosts with the plan, if this is their first batch."""
         self._first_check.batch_began(context, play, iterator, hosts)
-        self.unplanned.batch_began(context, play, hosts)
 
     def meta_failure(self, variables: TemplarSource, play: Play, task: Task, host: str) -> TaskResult | None:
         """Return a result that stops `host`, if a changed read gives the `when` of the meta task another value.
@@ -257,7 +277,9 @@ class ApplyObserver(Observer):
         if not self._is_strict and self._fails_unforeseen(task, result):
             self.unplanned.block_failed(result.host, task, iterator.state(result.host))
         if not _only_reads(task):
-            self._has_acted |= _may_have_acted(task, result)
+            if _may_have_acted(task, result):
+                self._has_acted = True
+                self._changed_variables.task_acted(task, result)
             self._first_check.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
         # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.

@@ -15,6 +15,7 @@ from pyplay.plan.model.approvals import Approvals
 from pyplay.plan.render.secret_diffs import note_secret_files
 from pyplay.planning.controller.apply import features
 from pyplay.planning.controller.apply.apply_observer import ApplyObserver
+from pyplay.planning.controller.apply.baselines import take_baselines
 from pyplay.planning.controller.apply.progress import ApplyFeature, ApplyProgress
 from pyplay.planning.controller.apply.removals import Removals, hosts_to_retry, hosts_with_removals
 from pyplay.planning.controller.apply.stale_plan import record_apply
@@ -71,7 +72,7 @@ def apply_plan(
     applied only once.
     """
     _announce_to_history(console, plan, options)
-    observer = ApplyObserver(plan, project.store, options)
+    observer = ApplyObserver(plan, project, options)
     with record_apply(project, plan, locks, inputs=inputs, fingerprint=fingerprint) as recording:
         note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
         apply = ApplyProgress(project, console, playbooks, observer, guard=guard, recording=recording)
@@ -150,7 +151,8 @@ def _run_tasks(
 
 def _run_playbooks(apply: ApplyProgress, options: ApplyOptions, recording: Recording | None, observer: Observer) -> int:
     project = apply.project
-    mode = ApplyMode(apply.plan, options, project.loader.tasks.values(), recording and recording.recorder.ledger_view)
+    ledger_view = recording and recording.recorder.ledger_view
+    mode = ApplyMode(apply.plan, options, project.loader.tasks.values(), ledger_view, take_baselines(project))
     try:
         return apply.guard.run_playbooks(
             project,

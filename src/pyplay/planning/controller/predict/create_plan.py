@@ -127,15 +127,15 @@ def _run_planning(
     `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
     """
     builder = PlanBuilder()
-    planner = Planner(builder, trace, standing)
-    pending = PendingTracker(planner, None, console.warn)
-    for host in handlers:
-        pending.carry_over(host, handlers[host])
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
         closing(ForecastLog(file.name)) as journal,
         planned_in_scheduler(project.environment, journal),
     ):
+        planner = Planner(builder, journal, trace, standing)
+        pending = PendingTracker(planner, None, console.warn)
+        for host in handlers:
+            pending.carry_over(host, handlers[host])
         exit_code = run_playbooks(
             project,
             console,

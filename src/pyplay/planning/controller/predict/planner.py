@@ -22,6 +22,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
+from pyplay.plan.model.forecast import REGROUPS, Effect
 from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Outlook, Step, Verdict
 from pyplay.planning.controller.predict.planned_rollouts import PlannedRollouts
 from pyplay.recording.worker.attachments import steps_of
@@ -29,7 +30,7 @@ from pyplay.run.resume.journal import names_set_by
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
-from pyplay.scheduler.selection import flushes_handlers
+from pyplay.scheduler.selection import flushes_handlers, refreshes_inventory
 from pyplay.scheduler.state import Frame, HostState, Phase, Position, give_up
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.controller.predict.builder import PlanBuilder
     from pyplay.planning.controller.predict.unchanged_actions import StandingSteps
+    from pyplay.planning.worker.predict.forecast_log import ForecastLog
     from pyplay.removal.orphans.trace import Trace
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
@@ -53,8 +55,11 @@ class Planner(Observer):
     With a ledger, `unchanged_actions` marks the steps that are just as in the last apply.
     """
 
-    def __init__(self, builder: PlanBuilder, trace: Trace | None = None, standing: StandingSteps | None = None) -> None:
+    def __init__(
+        self, builder: PlanBuilder, journal: ForecastLog, trace: Trace | None, standing: StandingSteps | None
+    ) -> None:
         self._builder = builder
+        self._journal = journal
         self._trace = trace
         self._standing = standing
         self.rollouts = PlannedRollouts()
@@ -63,6 +68,7 @@ class Planner(Observer):
         self._uncertainties = Uncertainties()  # of the current play
         self._titles: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host: rendered names of tasks
         self._unknown_inventory = ""  # what is unknown, once an undecided task may have changed the inventory
+        self._first_work = ""  # the first task that may change something, or that takes time
         self._local_action = ""  # the first task that may create any file on the controller
 
         # How far the run has got, for `unreached_hosts`.
@@ -74,7 +80,7 @@ class Planner(Observer):
         self._set_in_attempts: defaultdict[str, set[tuple[str, str]]] = defaultdict(set)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
-        """Record the hosts of a play. After an undecided `add_host` or `group_by`, the play may match more hosts."""
+        """Record the hosts of a play. If the inventory is unknown by now, the play may match more hosts."""
         self._uncertainties = Uncertainties()
         self._waiting = set(hosts)
         self._builder.add_play(play.address, hosts)
@@ -123,6 +129,15 @@ class Planner(Observer):
             self._defer(iterator, task, host, uncertainty)
         return uncertainty is not None
 
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
+    ) -> None:
+        """Leave the inventory unknown if it is refreshed after a task that may change it."""
+        del iterator, hosts, handlers
+        if self._first_work and refreshes_inventory(task):
+            self._unknown_inventory = f"the inventory that is refreshed after '{self._first_work}'"
+            self._journal.add(CONTROLLER, Effect(task=self._first_work, marks=(REGROUPS,)))
+
     def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
         """Return the `hosts` that are certain to reach a meta task. On the other hosts, the task is left undecided."""
         if self._trace is not None and flushes_handlers(task):
@@ -155,6 +170,8 @@ class Planner(Observer):
 
         Hosts share a round if their uncertainty is the same, and a failure would be rescued on all of them or on none.
         """
+        if self._first_work:  # not sooner, or it would be a matter of timing whether the task's other hosts see it
+            self._journal.add_work(self._first_work)
         groups: defaultdict[tuple[Uncertainty | None, bool, frozenset[str] | None], list[str]] = defaultdict(list)
         for work in rounds:
             for host in work.hosts:
@@ -213,6 +230,8 @@ class Planner(Observer):
             steps = [replace(step, private=True) for step in steps]
         self.rollouts.add_steps(task, host, steps)
         self._builder.add_variables(result)
+        if not self._first_work and (_pauses(task, result) or any(step.may_outdate_reads for step in steps)):
+            self._first_work = str.__str__(task.label)
         for step in steps:
             titled = _with_titles(step, self._titles[host]) if host in self._titles else step
             self._builder.add(host, titled, is_used=bool(task.register))
@@ -263,6 +282,10 @@ def _expects_include(result: TaskResult) -> bool | None:
     # An item that is certain to run has no step.
     all_are_skipped = expectations == [Expectation.SKIPPED] * len(result.includes)
     return False if all_are_skipped else None
+
+
+def _pauses(task: Task, result: TaskResult) -> bool:
+    return traits_of(task.resolved_action).name == "pause" and not result.skipped
 
 
 def _may_fail(step: Step) -> bool:

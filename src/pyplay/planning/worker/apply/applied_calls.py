@@ -140,7 +140,7 @@ class AppliedCalls:
         """
         step = self.step
         is_compared = step is not None and not step.is_uncertain
-        lines = self._checks.lost_reads.objections(is_compared=is_compared)
+        lines = self._checks.objections(is_compared=is_compared)
         content = call.options.get("blobs", {}).get("src")
         if step and step.partial_text and isinstance(content, bytes) and not lines:
             encoding = str((step.arguments or {}).get("output_encoding") or "utf-8")

@@ -14,7 +14,6 @@ A task that the plan could not predict, such as one in an include with an unknow
 
 from __future__ import annotations
 
-from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
@@ -27,9 +26,11 @@ from pyplay.plan.render.contradictions import halting_result
 from pyplay.planning.worker.apply.changed_reads import ReadTracker
 from pyplay.planning.worker.apply.deviations import DeviationCheck
 from pyplay.planning.worker.apply.item_verifier import AppliedItem
+from pyplay.planning.worker.apply.later_stops import later_stop
 from pyplay.planning.worker.apply.rereads import registered_versions
 from pyplay.planning.worker.apply.task_checks import ApplyOptions, TaskChecks
 from pyplay.recording.worker.attachments import Attachments, notes_of, steps_of
+from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.recording.worker.task_recorder import TaskRecorder
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.outcome import without_internal_keys
@@ -51,6 +52,7 @@ if TYPE_CHECKING:
     from pyplay.planning.worker.apply.unplanned import PlanExemption
     from pyplay.planning.worker.observe.task_watch import TaskWatch
     from pyplay.recording.worker.ledger_view import LedgerView
+    from pyplay.tasks.contract.uncertainty import Upcoming
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
 
@@ -70,8 +72,10 @@ class AppliedTask(TaskHooks):
         removals: RemovalCheck | None,
         lost_reads: LostReads,
         watch: TaskWatch,
+        upcoming: Upcoming | None,
     ) -> None:
         self._run = run
+        self._upcoming = upcoming
         self._ledger_view = ledger_view
         self._recorder = TaskRecorder(run, ledger_view)
         self._action_run = action_run
@@ -95,12 +99,11 @@ class AppliedTask(TaskHooks):
             if skipped := self.skipped():
                 return skipped
             result = await self._recorder.run_items(self)  # calls `evaluate_loop` and `run_item`
-            result = self._with_versions(self._mark_if_exempt(self._unless_lost_reads(result)))
+            result = self._with_versions(self._mark_if_exempt(self._unless_objected(result)))
             return self._checks.watch.added_to(result, self._ledger_view)
 
     def _watching_sources(self) -> AbstractContextManager[None]:
-        checks = self._checks
-        return nullcontext() if checks.options.strict else checks.exemption.watching_sources()
+        return self._checks.exemption.watching_sources(strict=self._checks.options.strict)
 
     # -- 1. before it runs ---------------------------------------------------------------------------------------
 
@@ -109,9 +112,11 @@ class AppliedTask(TaskHooks):
 
         Otherwise return None. The task then goes on to `evaluate_loop`, which reports the difference.
         """
+        if self._upcoming:
+            return None
         with self._watching_sources():
             result = self._recorder.skipped()
-        if result is None or self._checks.lost_reads.objections():
+        if result is None or self._checks.objections():
             return None
         try:
             # `[{}]` is a single item without loop variables.
@@ -131,6 +136,8 @@ class AppliedTask(TaskHooks):
         if not loop and not has_loop(run.task):
             items = [{}]  # the task itself is its only item
         lines = await run.context.evaluator.run(self._deviation_lines, items)
+        if not lines and self._upcoming:
+            lines = await run.context.evaluator.run(later_stop, self._checks, self._upcoming)
         if not lines:
             return loop
         private = run.is_private_without_items()
@@ -160,9 +167,9 @@ class AppliedTask(TaskHooks):
 
     # -- 3. its result -------------------------------------------------------------------------------------------
 
-    def _unless_lost_reads(self, result: TaskResult) -> TaskResult:
-        """Stop the host if a variable that a stopped host lacks has decided `result`, as by skipping the task."""
-        lines = self._checks.lost_reads.objections()
+    def _unless_objected(self, result: TaskResult) -> TaskResult:
+        """Stop the host if a value that the task must not use has decided `result`, as by skipping the task."""
+        lines = self._checks.objections()
         if result.halts or not lines or traits_of(self._run.task.resolved_action).name == "debug":
             return result
         return TaskResult(
@@ -179,7 +186,11 @@ class AppliedTask(TaskHooks):
 
     def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
         """If the task was not checked, add a step that says so. Tasks that use its variables are then exempt, too."""
-        if not self._checks.exemption.granted:
+        checks = self._checks
+        # No step has shown whether the new result makes a difference to these tasks.
+        if checks.exemption.new_result and (result.skipped or result.looped or not contacts_host(self._run.task)):
+            checks.may_differ()
+        if not checks.exemption.granted:
             return result
         mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)
         return replace(result, attachments=Attachments((*steps_of(result), mark), notes_of(result)))

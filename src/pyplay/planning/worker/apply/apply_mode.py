@@ -18,12 +18,11 @@ from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.plan.model.approvals import Approvals
-from pyplay.plan.snapshot.assumed_sources import is_record_outdated
 from pyplay.planning.worker.apply.applied_task import AppliedTask
 from pyplay.planning.worker.apply.comparing import ComparisonRun, ComparisonTerms
 from pyplay.planning.worker.apply.stopped_hosts import LostReads
 from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
-from pyplay.planning.worker.apply.unplanned import PlanExemption, note_result
+from pyplay.planning.worker.apply.unplanned import PlanExemption, read_in_apply
 from pyplay.planning.worker.observe.overlaps import Overlaps
 from pyplay.planning.worker.observe.task_watch import TaskWatch
 from pyplay.tasks.contract.comparison import ComparisonRound
@@ -32,7 +31,7 @@ from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Iterable, Mapping
 
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.read_hook import Call
@@ -44,11 +43,17 @@ if TYPE_CHECKING:
 
 
 class ApplyMode(RunMode):
-    """Applies `plan`. `tasks` are the tasks that are known before the run."""
+    """Applies `plan`. `tasks` are the tasks that are known before the run. See `observations` for `baselines`."""
 
     def __init__(
-        self, plan: Plan, options: ApplyOptions, tasks: Iterable[Task] = (), ledger_view: LedgerView | None = None
+        self,
+        plan: Plan,
+        options: ApplyOptions,
+        tasks: Iterable[Task],
+        ledger_view: LedgerView | None,
+        baselines: Mapping[str, str],
     ) -> None:
+        self._baselines = baselines
         self._plan = plan
         self._options = options
         self._tasks = list(tasks)
@@ -70,23 +75,8 @@ class ApplyMode(RunMode):
         return Overlaps()
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
-        """Return the plan's result of `call`, which is a lookup, filter or test.
-
-        If the plan has none that holds, compute it. The task then runs unchecked if the plan has assumed another.
-        """
-        fresh: list[Any] = []  # holds the result if it was computed now
-
-        def compute_fresh() -> Any:
-            fresh.append(compute())
-            return fresh[0]
-
-        if call.effects.is_direct and is_record_outdated(call.question):
-            result = compute_fresh()
-        else:
-            result = super().read(call, compute_fresh)
-        if fresh and call.effects.is_direct:
-            note_result(call.question, result)
-        return result
+        """Return the result of `call`, which is a lookup, filter or test."""
+        return read_in_apply(call, compute, self._baselines, strict=self._options.strict)
 
     def begin(self, work: Round) -> None:
         """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""
@@ -128,10 +118,6 @@ class ApplyMode(RunMode):
             task = replace(task, attempt=replace(task.attempt, is_repeated=False))
         return self._checked(TaskRun(context, task, host, gate), exemption)
 
-    def _lost_reads_of(self, run: TaskRun) -> LostReads:
-        work = self._open_ended_rounds.get((run.host, run.task.id))
-        return LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ())
-
     def _exemption_of(self, task: Task, host: str) -> PlanExemption:
         """Return what may exempt `task` from the plan. Under `strict`, reading a variable does not."""
         if (work := self._open_ended_rounds.get((host, task.id))) is None:
@@ -142,6 +128,7 @@ class ApplyMode(RunMode):
         """Return `run` with the plan's checks around it. A trigger's action has no records or result of its own."""
         has_lifecycle = run.task.lifecycle or self._replaces(run.task)
         action_run = partial(self._action_run, exemption) if has_lifecycle else None
+        work = self._open_ended_rounds.get((run.host, run.task.id))
         return AppliedTask(
             run,
             None if is_trigger else self.ledger_view,
@@ -150,8 +137,9 @@ class ApplyMode(RunMode):
             exemption=exemption,
             action_run=action_run,
             removals=self._removals,
-            lost_reads=self._lost_reads_of(run),
+            lost_reads=LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ()),
             watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
+            upcoming=work and work.upcoming,
         )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:

@@ -188,7 +188,7 @@ class ReadTracker:
     """Finds the changed reads on which the templates of one task depend. `store` holds the run's variables."""
 
     def __init__(self, store: Store) -> None:
-        self._store = store
+        self.store = store
         self._names: dict[tuple[str, str], None] = {}  # an ordered set of the (host, variable) pairs that were read
 
     def watching(self, base: Templar) -> Templar:
@@ -200,14 +200,15 @@ class ReadTracker:
         reads: list[ChangedRead] = []
         hosts = dict.fromkeys(host for host, _ in self._names)
         for host in hosts:
-            for variable in self._store.versions(host):
+            for variable in self.store.versions(host):
                 is_read_as_fact = variable.layer == "facts" and (host, "ansible_facts") in self._names
                 if is_read_as_fact or (host, variable.name) in self._names:
                     reads += variable.reads
-        return [read for read in dict.fromkeys(reads) if volatile or not _is_only_volatile(read)]
+        return [read for read in dict.fromkeys(reads) if volatile or not is_only_volatile(read)]
 
 
-def _is_only_volatile(read: ChangedRead) -> bool:
+def is_only_volatile(read: ChangedRead) -> bool:
+    """Whether all that differs in `read` changes by itself, as the time does."""
     return all(difference.is_volatile for difference in read.differences)
 
 

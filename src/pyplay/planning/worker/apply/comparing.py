@@ -260,12 +260,8 @@ class ComparisonRun:
 
     def _task_of(self, step: Step) -> Task:
         """Return the task of `step`. If an include has yet to load it, return the include."""
-        for address in Address(step.address).lineage():
-            without_loop_item = address.rpartition("[")[0]
-            for name in (address, without_loop_item):
-                if name in self._terms.tasks:
-                    return self._terms.tasks[name]
-        return self._task
+        tasks = self._terms.tasks
+        return tasks.get(Address(step.address).loaded_in(tasks), self._task)
 
     def _remote_of(self, step: Step, environment: Sequence[Any] = ()) -> TaskRemote:
         """Return a check-mode connection to the machine of `step`, as the user that its task has."""

@@ -110,6 +110,7 @@ class DeviationCheck:
         self._is_set_fact = self._traits.name == "set_fact"
         # The loop's items under `View.FRESH`. Empty unless they differ from the real ones, and are just as many.
         self._fresh_loop: Sequence[Variables] = ()
+        self._is_ahead = False
         self._facts_by_view: dict[View, dict[str, Any]] = {}  # what a `set_fact` would set
 
     def find(self, loop: Sequence[Variables], is_hidden: Callable[[], bool]) -> Deviation | None:
@@ -134,6 +135,14 @@ class DeviationCheck:
             return Deviation([_resized(len(planned), len(fresh_loop))], by_condition=True)
         mask = None if is_hidden() else self._base.environment.secrets.mask
         return self._compare_loops(planned, now, mask)
+
+    def find_ahead(self, is_hidden: Callable[[], bool]) -> Deviation | None:
+        """Like `find`, before the task has its turn. So its loop and its arguments are evaluated here, too."""
+        self._is_ahead = True
+        if not has_loop(self._task):
+            return self.find([{}], is_hidden)
+        loop = self._evaluate(View.STORED, None, lambda: evaluate_loop(self._task, self._base))
+        return None if isinstance(loop, _NoValue) else self.find(list(loop.variables()), is_hidden)
 
     def fresh_variables(self, position: int) -> Variables:
         """Return the variables that the conditions of the loop item at `position` see in place of its own."""
@@ -204,7 +213,7 @@ class DeviationCheck:
             return _Item(variables, false_condition, continues, delegate=None, args={})
         delegate = task.delegate_to and self._evaluate(view, position, lambda: delegate_of(templar, task))
         # `AppliedItem` compares the arguments of a module itself. Doing so here stops a loop before its first item.
-        needs_args = has_loop(task) if contacts_host(task) else self._traits.name != "fail"
+        needs_args = (has_loop(task) or self._is_ahead) if contacts_host(task) else self._traits.name != "fail"
         args: ModuleOptions = {}
         if needs_args:
             rendered = self._evaluate(view, position, lambda: render_arguments(task, templar, self._names))

@@ -178,10 +178,13 @@ class AppliedItem:
         is_in_waiting_block = self._approvals.awaits(self._item.host, self._item.task.attempt)
         if (
             is_in_waiting_block
+            or (step.follows_work and self._approvals.follows_own_work(self._item.host, step))
             or self._approvals.may_be_caused_by_playbook(self._item.host, step)
             or await self._changes_by_itself(step, reread)
         ):
             reread = replace(reread, read=reread.read._replace(is_caused_by_playbook=True))
+        if step.follows_work and not self._apply_options.strict:
+            reread = reread.after_work()
         self._checks.rereads[self._recorder.position] = reread
         self._store_facts(reread)
         return dict(reread.stored)
@@ -225,7 +228,7 @@ class AppliedItem:
         self._attempted = True
         step = None
         if contacts_host(call.task) and not is_retry:
-            if lines := self._checks.lost_reads.objections():
+            if lines := self._checks.objections():
                 raise contradiction(lines)
             step = self._find_planned_step(call.args)
         # The item needs no host, is a retry, or may run without a step. Only `--strict` still restricts it.
@@ -253,6 +256,8 @@ class AppliedItem:
             await self._check_transfer(call, step)
         elif changes_nothing and self._calls.settled and not step.calls:
             return await self._verify_unchanged(call, step)
+        if self._apply_options.strict and not step.settled and not call.check_mode:
+            await self._refresh_before_upgrade(call)
         self._compared_step = step
         self._compared_call = call
         self._calls.expect(step)
@@ -266,6 +271,13 @@ class AppliedItem:
             # The plan took this result to be known. So it is wrong about the task's handlers and variables, too.
             self._exemption.granted = True
         return answer
+
+    async def _refresh_before_upgrade(self, call: ActionCall) -> None:
+        """If the call refreshes the package lists and upgrades, refresh them now, so that its check sees them."""
+        if traits.upgrades_packages(call.task, call.args) and (args := traits.refresh_options(call.args)):
+            await action_of(call.task.resolved_action)(
+                replace(self._extra_call(call, check_mode=False), args=dict(args))
+            )
 
     def _is_on_added_host(self) -> bool:
         """Whether the item has no step because the plan could not know that its host is in the play."""
@@ -386,7 +398,9 @@ class AppliedItem:
             return None
         # No step fits, but the playbook itself has caused that. Only `--strict` stops the host then.
         if not matching and self._checks.may_differ():
-            return None
+            return next(
+                (replace(step, calls=()) for step in steps if step.replacement and step.replacement.forced), None
+            )
         if not steps:
             causes = self._checks.causes(volatile=True)
             raise contradiction(["the plan does not include this task for this host", *causes])

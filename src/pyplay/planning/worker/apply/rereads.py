@@ -5,7 +5,8 @@ variables keep both values, and `deviations` checks whether that changes a later
 user which read was the cause.
 
 A volatile value, such as the time of day, always differs. A file that contains one could never match its plan. So
-arguments still get the plan's value, and only conditions get the new one. A `Reread` thus holds a result three times:
+arguments still get the plan's value, and only conditions get the new one. Facts that are gathered after earlier work
+are the exception (`Reread.after_work`). A `Reread` thus holds a result three times:
 
              ansible_date_time.time   ansible_hostname
     planned  10:00:00                 old               what the plan has read
@@ -18,12 +19,13 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import ABSENT, Versions
 from pyplay.plan.model.steps import Verdict
 from pyplay.plan.model.values import Pending
+from pyplay.plan.snapshot.observations import prints_time
 from pyplay.planning.worker.apply.changed_reads import ChangedRead, differences_of, differing_paths, identity_of
 from pyplay.tasks.contract.outcome import without_internal_keys
 
@@ -48,13 +50,12 @@ _BOOKKEEPING = re.compile(
     r"_ansible_.*|discovered_.*|.*exception|.*_when_result|attempts|deprecations|diff|invocation|warnings"
 )
 """Matches the keys of a result that say how the task ran, and not what it found."""
-_CLOCK = re.compile(r"""(/usr)?(/bin/)?date( +(-u|--utc|-I\w*|--iso-8601\S*|-R|['"]?\+[^;|&$`<>\n]*))*""")
 
 
 def reads_clock(result: Mapping[str, Any]) -> bool:
     """Whether `result` is that of a command which only prints the time, which may be the same a second later."""
     command = result.get("cmd")
-    return bool(_CLOCK.fullmatch(" ".join(map(str, command)) if is_list(command) else str(command).strip()))
+    return prints_time(" ".join(map(str, command)) if is_list(command) else str(command))
 
 
 def completed(planned: Mapping[str, Any], now: Mapping[str, Any]) -> dict[str, Any]:
@@ -117,6 +118,13 @@ class Reread:
     planned: dict[str, Any]
     read: ChangedRead
     mask: Callable[[str], str]
+    volatile_facts: frozenset[str] = frozenset()  # those that have changed by themselves while earlier tasks ran
+
+    def after_work(self) -> Reread:
+        """Return the reread of facts that are gathered after earlier tasks, so that even volatile values are new."""
+        planned, stored = _facts_in(self.planned), _facts_in(self.stored)
+        volatile_facts = frozenset(name for name in stored if stored[name] == planned.get(name))
+        return replace(self, stored=self.fresh, volatile_facts=volatile_facts)
 
     def of_result(self, variable: str) -> ChangedRead:
         """Describe how the result differs, which is registered as `variable`."""
@@ -133,6 +141,8 @@ class Reread:
             fresh = fresh_facts.get(name, ABSENT)
             if planned != fresh:
                 read = self._changed(name, planned, stored, fresh)
+                if name in self.volatile_facts:
+                    read = read._replace(is_caused_by_playbook=True)
                 yield Versions("facts", name, stored=stored, fresh=fresh, planned=planned, reads=(read,))
 
     def _changed(self, variable: str, planned: Any, stored: Any, fresh: Any) -> ChangedRead:

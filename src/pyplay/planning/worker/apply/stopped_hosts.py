@@ -16,15 +16,15 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.language.variables.read_watch import ALL_NAMES, host_of, watched
 from pyplay.plan.model.set_variables import SetVariables, add_set_variables
+from pyplay.plan.model.steps import HostPlan, Plan
 from pyplay.plan.model.traits import PLAY_HOSTS
-from pyplay.tasks.contract.uncertainty import UncheckedRound
+from pyplay.tasks.contract.uncertainty import as_unchecked
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.language.templating.scope import Scope
     from pyplay.language.templating.templar import Templar
-    from pyplay.plan.model.steps import Plan
     from pyplay.tasks.contract.messages import Round, TaskResult
 
 
@@ -51,11 +51,11 @@ class StoppedHosts:
         if is_contradiction and host not in self._departed:
             self._departed += (host,)
         if (result.halts or host in self._lost) and host in self._plan.hosts:
-            self._lost = {**self._lost, host: self._missing(host)}
+            self._lost = {**self._lost, host: self.missing(host)}
 
-    def _missing(self, host: str) -> frozenset[str]:
+    def missing(self, host: str) -> frozenset[str]:
         """Return the names under which templates read what `host` has in the plan, but not in the apply."""
-        planned = self._plan.hosts[host]
+        planned = self._plan.hosts.get(host, HostPlan())
         actual = self._set[host]
         names = {name for name, count in planned.variables.items() if actual.counts[name] < count}
         for fact in planned.facts - actual.facts:
@@ -66,11 +66,7 @@ class StoppedHosts:
         """Return `rounds`, with what the stopped hosts lack."""
         if not self._lost:
             return rounds
-        unchecked = (
-            work if isinstance(work, UncheckedRound) else UncheckedRound(work.task_id, work.hosts, work.position)
-            for work in rounds
-        )
-        return [replace(work, lost=self._lost, departed=self._departed) for work in unchecked]
+        return [replace(as_unchecked(work), lost=self._lost, departed=self._departed) for work in rounds]
 
 
 class LostReads:

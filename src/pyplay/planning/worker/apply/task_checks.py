@@ -111,9 +111,18 @@ class TaskChecks:
         return self.exemption.granted
 
     def _is_caused_by_playbook(self) -> bool:
+        if self.exemption.new_result:
+            return True
         return self.tracker is not None and are_caused_by_playbook(
             self.tracker.reads(volatile=False), source_of(self.run.task)
         )
+
+    def objections(self, *, is_compared: bool = True) -> list[str]:
+        """Return why the task must not go on, whatever it would do. See `LostReads.objections`."""
+        lines = self.lost_reads.objections(is_compared=is_compared)
+        if self.options.strict and self.exemption.new_result and not self.exemption.granted:
+            lines += (self.exemption.new_result, CAUSED_BY_PLAYBOOK)
+        return lines
 
     def causes(self, *, volatile: bool = False) -> list[str]:
         """Return lines that name the changed reads on which the task depends."""

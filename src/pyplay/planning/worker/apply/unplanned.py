@@ -3,7 +3,8 @@
 These are:
 
 - the tasks of an include whose file name the plan did not know (the include's step has `open_ended` set);
-- a task whose template or file of variables a command has rewritten (see `assumed_sources`);
+- a task whose template a command has rewritten, or whose lookup has another result (see `plan.snapshot.observations`);
+- a task that reads a variable whose file or inventory the apply has changed (see `changed_variables`);
 - a task that differs from the plan because of what the playbook itself has done (see `task_checks`);
 - a task that runs again, because its block is retried;
 - a task that uses a variable which a failure has kept from being set, such as the clean-up in a `rescue`.
@@ -21,31 +22,31 @@ from __future__ import annotations
 from contextlib import contextmanager
 from contextvars import ContextVar
 from itertools import chain, dropwhile
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import Block
-from pyplay.language.playbook.vars_files import choices, places
 from pyplay.language.playbook.walk import tasks_of
+from pyplay.language.templating.read_hook import Call, read_plainly
 from pyplay.language.variables.read_watch import watched
-from pyplay.plan.snapshot.assumed_sources import is_other_result, was_rewritten
+from pyplay.plan.snapshot.observations import current_result, tells_time, was_rewritten
 from pyplay.recording.worker.attachments import steps_of
 from pyplay.scheduler.state import Frame, HostState, Phase
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterator, Sequence
+    from collections.abc import Callable, Collection, Generator, Iterator, Mapping, Sequence
 
-    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Task
     from pyplay.language.templating.scope import Scope
     from pyplay.language.templating.templar import Templar
     from pyplay.plan.model.steps import Plan
-    from pyplay.scheduler.context import RunContext
     from pyplay.tasks.contract.messages import Round, TaskResult
 
 _WATCHING: ContextVar[PlanExemption | None] = ContextVar("exemption", default=None)
@@ -68,14 +69,8 @@ class UnplannedTasks:
         self._hosts = tuple(plan.hosts)
         self._attempted: set[tuple[str, str]] = set()  # by host and address, the tasks that a retried block has run
 
-    def batch_began(self, context: RunContext, play: Play, hosts: Sequence[str]) -> None:
-        """Record the variables of those `vars_files` of `play` that the apply has rewritten."""
-        names = (str(name) for entry in play.vars_files for name in choices(entry))
-        for path in (inputs.abspath(path) for name in names for path in places(name, play.basedir)):
-            if was_rewritten(path) and inputs.is_file(path) and is_map(variables := context.read_file(path)):
-                self._add_variables(hosts, variables)
-
-    def _add_variables(self, hosts: Collection[str], names: Collection[str]) -> None:
+    def add_variables(self, hosts: Collection[str], names: Collection[str]) -> None:
+        """Let the tasks of `hosts` that read one of the variables `names` run unchecked."""
         for host in hosts:
             self._prefixes.setdefault(host, set())
             self._variables[host] = self._variables.get(host, frozenset[str]()).union(names)
@@ -84,7 +79,7 @@ class UnplannedTasks:
         """Split `rounds`, so that each host with unchecked tasks gets its own `UncheckedRound`."""
         # `attempt` is set for the tasks of a retried block. Adding no variables still makes the hosts tracked.
         if task.attempt is not None and task.attempt.is_repeated:
-            self._add_variables([host for work in rounds for host in work.hosts], ())
+            self.add_variables([host for work in rounds for host in work.hosts], ())
         if not self._prefixes:
             return rounds
         return [split for work in rounds for split in self._split(task, work)]
@@ -121,7 +116,7 @@ class UnplannedTasks:
             names |= {"vars", "hostvars"}
         may_affect_other_hosts = task.run_once or task.delegate_facts
         affected_hosts = {result.host, *self._hosts} if may_affect_other_hosts else {result.host}
-        self._add_variables(affected_hosts, names)
+        self.add_variables(affected_hosts, names)
         if result.includes:
             for host in affected_hosts:
                 self._prefixes[host].add(_prefix(task.address))
@@ -145,13 +140,13 @@ class UnplannedTasks:
         for each in cut_off:
             names.update(_registered_by(each), _variables_of_skipped(each))
         if handling and names:
-            self._add_variables([host], names - {ANY_VARIABLE})
+            self.add_variables([host], names - {ANY_VARIABLE})
             if ANY_VARIABLE in names:
                 self._prefixes[host].update(_prefix(each.address) for each in handling)
 
     def stop_checking(self, host: str) -> None:
         """Let all the remaining tasks of `host` run unchecked."""
-        self._add_variables([host], [ANY_VARIABLE])
+        self.add_variables([host], [ANY_VARIABLE])
 
     def may_deviate(self, task: Task, host: str) -> bool:
         """Whether `task` is not part of the plan, or may read a variable that such a task has set."""
@@ -223,10 +218,14 @@ def _variables_of_skipped(task: Task) -> Iterator[str]:
         yield ANY_VARIABLE
 
 
-def note_result(question: inputs.Question, result: object) -> None:
-    """Exempt the current task if a plugin has returned another `result` than the plan has assumed."""
-    if (exemption := _WATCHING.get()) is not None and is_other_result(question, result):
-        exemption.granted = True
+def read_in_apply(call: Call, compute: Callable[[], Any], baselines: Mapping[str, str], *, strict: bool) -> Any:
+    """Return the result of a lookup, filter or test, and tell the current task if the plan has had another."""
+    if strict and tells_time(call.question):  # no later time has been reviewed
+        return read_plainly(call, compute)
+    result, is_new = current_result(call, compute, baselines)
+    if is_new and (exemption := _WATCHING.get()) is not None:
+        exemption.new_result = f"the {call.kind} '{short_name(call.name)}' returns another result than in the plan"
+    return result
 
 
 class PlanExemption:
@@ -234,11 +233,15 @@ class PlanExemption:
 
     If `unplanned` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
     reads one of `variables`, or a source that the apply has rewritten.
+
+    `new_result` says so if a lookup has given the task another result than the plan. That matters only if the task
+    then does something else (see `task_checks`).
     """
 
     def __init__(self, variables: Collection[str] = (), *, unplanned: bool = False) -> None:
         self._variables = variables
         self._own_scope: Scope | None = None  # a read in any other scope is taken to go through `hostvars`
+        self.new_result = ""
         self.granted = unplanned or ANY_VARIABLE in variables
 
     def watching(self, base: Templar) -> Templar:
@@ -249,12 +252,12 @@ class PlanExemption:
         return watched(base, self._note_read)
 
     @contextmanager
-    def watching_sources(self) -> Generator[None]:
-        """Grant the exemption if the block finds other files or results than the plan has assumed."""
+    def watching_sources(self, *, strict: bool) -> Generator[None]:
+        """Notice if the block finds other files or results than the plan has assumed."""
         before = _WATCHING.get()
         _WATCHING.set(self)
         try:
-            with inputs.watching_paths(self._note_path):
+            with inputs.watching_paths(None if strict else self._note_path):
                 yield
         finally:
             _WATCHING.set(before)

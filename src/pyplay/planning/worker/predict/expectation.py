@@ -30,10 +30,10 @@ from pyplay.language.templating.unknowns.present import Assumptions, Flaw, Prese
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.conditions import any_of, truth_of
-from pyplay.plan.model.forecast import OPAQUE, UNSEEN
+from pyplay.plan.model.forecast import OPAQUE, REFRESHED, UNSEEN, Effect
 from pyplay.plan.model.read_only_tasks import is_declared, suggested_declaration
 from pyplay.plan.model.steps import WHOLE_TASK, Expectation, Outlook, Step, Verdict
-from pyplay.plan.model.traits import restarts
+from pyplay.plan.model.traits import refresh_options, restarts
 from pyplay.planning.worker.predict.forecast_log import unlisted_files_of
 from pyplay.planning.worker.predict.predicted_results import facts_changed_by
 from pyplay.planning.worker.predict.present_values import present_result, with_loop_variables
@@ -120,6 +120,8 @@ class ExpectedItem:
         for outcome in self._outcomes or ():
             if outcome.preview.changes:
                 self._probe.expect(outcome.preview.resources)
+        if self._step.is_uncertain and refresh_options(self._item.arguments or {}):
+            self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, marks=(REFRESHED,)))
 
     def _followed_task(self, cause: str) -> str:
         """Return the earlier task because of which the step is not certain. The plan's text names it."""
@@ -294,6 +296,8 @@ class Reevaluation:
         step = self._step
         expected = self._probe.forecast.expected
         if step.replacement or self._probe.has_changing_source() or self._probe.is_overwritten(step.resources):
+            return True
+        if self._probe.may_find_upgrades(self._item.arguments or {}, step.resources):
             return True
         if not any(step.resources):  # only its arguments tell what it depends on
             return is_read_outdated(self._task, self._item.arguments or {}, self._probe.forecast)

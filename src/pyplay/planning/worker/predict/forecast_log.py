@@ -18,13 +18,14 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
-from pyplay.plan.model.forecast import Effect, Forecast
+from pyplay.plan.model.forecast import OPAQUE, Effect, Forecast
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
 _HEADER_SIZE = 4  # bytes that hold the size of a record
 _LOCATIONS = b""  # the key of the records that map a machine's name to its location
+_ANY_MACHINE = "any machine"  # the name of the forecast behind `earlier_work`
 
 
 def variables_of(host: str) -> str:
@@ -89,6 +90,16 @@ class ForecastLog:
         else:
             self._file.append(record)
             self.refresh()
+
+    @property
+    def earlier_work(self) -> str:
+        """The first task that may change something on any machine, or ""."""
+        return self.forecast(_ANY_MACHINE).first
+
+    def add_work(self, task: str) -> None:
+        """Tell all workers that later reads may be affected by `task`."""
+        if not self.earlier_work:
+            self.add(_ANY_MACHINE, Effect(task=task, marks=(OPAQUE,)))
 
     def refresh(self) -> None:
         """Read the records that any worker has added since the last call."""

@@ -20,10 +20,11 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.plan.model import traits
-from pyplay.plan.model.forecast import GUESSED, OPAQUE, PROVISIONS, UNSEEN, Effect
+from pyplay.plan.model.forecast import GUESSED, OPAQUE, PROVISIONS, REFRESHED, UNSEEN, Effect
 from pyplay.plan.model.read_only_tasks import is_declared, leaves_nothing
 from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK, Step, Verdict
-from pyplay.planning.worker.predict.controller_files import LISTED_WRITES
+from pyplay.plan.model.values import to_stored
+from pyplay.planning.worker.predict.controller_files import IN_VARS_DIRECTORY, LISTED_WRITES
 from pyplay.planning.worker.predict.forecast_log import unlisted_files_of, variables_of
 from pyplay.planning.worker.predict.predicted_results import ResultShape
 from pyplay.planning.worker.predict.present_values import value_before
@@ -201,7 +202,8 @@ class Effects:
         """Add the paths that the reads of `step` write, such as apt's package lists. Return whether there are any."""
         paths = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
         if paths:
-            marks = (UNSEEN,) if traits.never_changed(self.task) and not step.counts_as_work else ()
+            is_unseen = traits.never_changed(self.task) and not step.counts_as_work
+            marks = (REFRESHED, UNSEEN) if is_unseen else (REFRESHED,)
             self.journal.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
         return bool(paths)
 
@@ -243,7 +245,8 @@ class Effects:
         if written := tuple(path for each in changing for path in each.writes):
             return written
         if traits_of(self.task.resolved_action).runs_command:
-            args = {name: args.get(name) for name in ("creates", "removes")}
+            of_variables = IN_VARS_DIRECTORY.findall(str(to_stored(args)))
+            return (*traits.paths_in({name: args.get(name) for name in ("creates", "removes")}), *of_variables)
         return traits.possible_effect(self.task, args).paths or tuple(traits.paths_in(args))
 
     def _download(self, args: ModuleOptions) -> Effect | None:

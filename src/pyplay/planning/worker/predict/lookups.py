@@ -1,7 +1,8 @@
 """Lookups, filters and tests during planning.
 
-A result is unknown until the plan is applied in two cases: one of a lookup's terms is unknown, or an earlier task may
-write a file that the function reads. A plugin may read any file.
+A result is unknown until the plan is applied in three cases: one of a lookup's terms is unknown, an earlier task may
+write a file that the function reads, or a lookup fails for what an earlier task may provide. A plugin may read any
+file. For results that the plan relies on, and that the apply checks, see `plan.snapshot.observations`.
 
 Say that a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has not
 fetched it, so the lookup fails or returns the old key. That outcome is not stored in the snapshot, so the apply reads
@@ -20,7 +21,7 @@ import sys
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import TYPE_CHECKING, Any
 
 from jinja2 import UndefinedError
 
@@ -33,7 +34,7 @@ from pyplay.language.templating.own_variables import IS_FOR_OPTION
 from pyplay.language.templating.read_hook import read_plainly
 from pyplay.language.templating.unknowns.present import Flaw, Present, assume, is_preview
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
-from pyplay.plan.snapshot.assumed_sources import assume_result, outdate_record
+from pyplay.plan.snapshot.observations import asks_outside, is_observation, read_again
 from pyplay.plan.snapshot.replay_keys import CURRENT, NESTED, during, key_of
 from pyplay.planning.worker.predict.controller_files import ControllerFiles, Writer
 
@@ -52,12 +53,9 @@ _NAMES: ContextVar[set[str] | None] = ContextVar("opened_files", default=None)
 
 
 class _Provisional(Exception):  # noqa: N818  # no error
-    """The outcome that a call has now, before `writer` has run. It is raised so that the plan does not record it.
+    """The outcome that a call has now, before `writer` has run. It is raised so that the plan does not record it."""
 
-    Without a `writer`, the plan relies on the outcome, and the apply verifies it.
-    """
-
-    def __init__(self, writer: Writer | None, value: Any = None, error: Exception | None = None) -> None:
+    def __init__(self, writer: Writer, value: Any = None, error: Exception | None = None) -> None:
         self.writer = writer
         self.value = value
         self.error = error
@@ -91,7 +89,10 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
     """
     if call.kind == "lookup":
         _require_known_terms(call)
-    if not call.effects.may_read_files or files.any_writer() is None:
+    if files.earlier_work and is_observation(call):
+        read_again(call)
+    may_read_written = call.effects.may_read_files and files.any_writer() is not None
+    if not (may_read_written or _writes_files(call) or (files.earlier_work and asks_outside(call))):
         return read_plainly(call, compute)
     # A preview makes no call that may have side effects, so it needs the outcome of the item's own evaluation.
     earlier = _outcomes_in_task(call)
@@ -101,16 +102,19 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
         except _Provisional as raised:
             earlier.append(raised)
     outcome = earlier[-1]
-    if outcome.writer is None:  # no task is known to affect it; the apply verifies the result
-        assume_result(call.question, outcome.value)
-        return outcome.value
     # `Flaw.NONE`: an earlier task may write the file, but the plan lists no change that affects it.
     if not has_preview and outcome.error is None and outcome.writer.flaw is Flaw.NONE:
         return outcome.value
     is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
     if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.flaw)):
         return outcome.result()
-    return _refuse(call, outcome.writer.task)
+    reason = f"the result of the {call.kind} '{short_name(call.name)}', which '{outcome.writer.task}' may change"
+    return Unknown(reason if outcome.error is None else f"{reason}; currently: {outcome.error}").refuse()
+
+
+def _writes_files(call: Call) -> bool:
+    """Whether `call` may create the file that it reads, as the lookup `password` does."""
+    return call.effects.acts and call.effects.reads is Reads.FILES
 
 
 def _read_anew(call: Call, compute: Callable[[], Any]) -> Any:
@@ -124,12 +128,8 @@ def _read_anew(call: Call, compute: Callable[[], Any]) -> Any:
     result = read_plainly(call, compute_fresh)
     if fresh or is_preview():
         return result
-    outdate_record(call.question)
+    read_again(call)
     return compute()
-
-
-def _refuse(call: Call, task: str) -> NoReturn:
-    Unknown(f"the result of the {call.kind} '{short_name(call.name)}', which '{task}' may change").refuse()
 
 
 def _require_known_terms(call: Call) -> None:
@@ -156,35 +156,33 @@ def _outcomes_in_task(call: Call) -> list[_Provisional]:
 def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerFiles) -> Any:
     """Return `compute()`. Raises _Provisional if an earlier task may change its outcome."""
     paths = set[str]()
-
-    def note_path(path: str) -> None:
-        paths.add(path)
-        # `password` must not create a file that an earlier task is going to create.
-        if call.effects.acts and call.effects.reads is Reads.FILES and (task := files.listed_writer_of([path])):
-            _refuse(call, task)
-
     noting_reads = _noting_likely_reads(paths, call) if call.effects.reads is Reads.ANYTHING else nullcontext()
     value = None
     error = None
     try:
         with (
-            inputs.watching_paths(note_path),
+            inputs.watching_paths(paths.add),
             noting_reads,
             during(NESTED if call.effects.is_direct else CURRENT.get()),
         ):
             value = compute()
     except UnknownUseError:
+        if _writes_files(call):
+            files.add_write(f"the {short_name(call.name)} lookup", paths)
         raise
     except Exception as raised:  # noqa: BLE001  # plugin code may raise anything; it is raised again
         error = raised
     if call.effects.reads is Reads.ANYTHING:
         if call.kind != "lookup" and error is None and files.writer_of(paths) is None:  # most filters read nothing
-            raise _Provisional(None, value)
+            read_again(call)
+            return value
         writer = files.any_writer(paths)
     elif call.effects.reads is Reads.SOURCES:
         writer = files.writer_of_sources(paths, has_failed=error is not None)
     else:
         writer = files.writer_of(paths)
+    if writer is None and error is not None and files.earlier_work and asks_outside(call):
+        writer = Writer(files.earlier_work, Flaw.NONE)  # it may start the server, for example
     if writer is not None:
         raise _Provisional(writer, value, error)
     if error is not None:

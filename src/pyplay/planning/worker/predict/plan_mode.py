@@ -26,7 +26,7 @@ from pyplay.language.templating.unknowns.present import Present
 from pyplay.language.templating.unknowns.value import Unknown, expected_value
 from pyplay.language.variables.read_watch import watched
 from pyplay.plan.model.conditions import any_of
-from pyplay.plan.model.forecast import GUESSED, REGROUPS
+from pyplay.plan.model.forecast import GUESSED, NEW_FACTS, REGROUPS, Effect
 from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK
 from pyplay.planning.worker.predict.controller_files import ControllerFiles
 from pyplay.planning.worker.predict.expectation import Reach
@@ -167,12 +167,17 @@ class _PlannedTask(TaskHooks):
         if work.uncertainty is not None and work.uncertainty.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))
             run.base = run.base.with_vars(self._failure_vars)
-        # After an undecided `add_host` or `group_by`, the groups are unknown.
+        # After an undecided `add_host` or `group_by`, or a refresh of the inventory, the groups are unknown.
         if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the inventory groups that '{cause}' may change", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
         self._guessed_after = ""  # an `UNSEEN` task, if this one has read a variable that was set after it
         self._variables = setup.journal.forecast(variables_of(run.host))  # marks the guessed variables
+        files = ControllerFiles(setup.journal)
+        if writer := files.listed_writer_of_variables(run.play):
+            run.base = watched(run.base, files.check_variable)
+            if not self._variables.task_with_mark(NEW_FACTS):  # the file may get new variables, too
+                setup.journal.add(variables_of(run.host), Effect(task=writer, marks=(NEW_FACTS,)))
         if self._variables.marks:
             run.base = watched(run.base, self._note_read)
 
@@ -222,8 +227,10 @@ class _PlannedTask(TaskHooks):
         self._failure_vars |= dict.fromkeys(self._set_by_retried_block or (), Unknown(reason, defined=True))
 
     def item_ended(self) -> None:
-        """Wake the next item, if it has been started ahead of its turn."""
+        """Tell later items if this one does some work. Wake the next item, if it has been started ahead of its turn."""
         next_position = len(self._run.outcomes)
+        if self._run.task.loop is not None and any(step.may_outdate_reads for step in steps_of(self._run.outcomes[-1])):
+            self._setup.journal.add_work(self._run.task.label)
         if turn := self._positions.pop(next_position, None):
             turn.set()
 

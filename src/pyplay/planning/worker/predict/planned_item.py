@@ -347,7 +347,16 @@ class PlannedItem:
         forecast = probe.forecast
         is_read = probe.is_read_only_run or (traits.is_read(call.task) and not answer.get("skipped"))
         read_only = is_read and not probe.writes_to_device
-        judgement = judge(call.task, args, answer, resources, forecast, read_only=read_only, unsure=probe.unsure)
+        judgement = judge(
+            call.task,
+            args,
+            answer,
+            resources,
+            forecast,
+            read_only=read_only,
+            unsure=probe.unsure,
+            earlier_work=probe.journal.earlier_work,
+        )
         answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `judge` needs that
         answer = self._conclude(args, self._recorder.with_owed_change(answer), judgement)
         # `call.store` has the variables that an action plugin has set. A stored answer would not set them, so drop it,

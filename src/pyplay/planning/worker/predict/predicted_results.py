@@ -142,6 +142,8 @@ def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -
     for name in facts:
         short = name.removeprefix("ansible_")
         cause = altered.get(short)
+        if not cause and short == "local" and facts[name]:  # a script in `facts.d` may read anything
+            cause = forecast.first
         if not cause and not short.startswith(_STABLE):
             cause = opaque
         if cause:

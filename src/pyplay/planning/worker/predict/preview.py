@@ -3,9 +3,9 @@
 A `template` with `when: check.rc == 0` is undecided, but its reader still wants to see the diff that it would make.
 
 A preview is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
-check mode, and the only commands that run are those that `read_only_tasks` allows. It sees the host without the changes
-of earlier tasks, except their links, and runs no lookup that may have side effects. A command whose result is unused is
-not run, and any other gets its `timeout` or `_MAX_READ_SECONDS`.
+check mode, a `wait_for` tests its condition once, and the only commands that run are those that `read_only_tasks`
+allows. It sees the host without the changes of earlier tasks, except their links, and runs no lookup that may have side
+effects. A command whose result is unused is not run, and any other gets its `timeout` or `_MAX_READ_SECONDS`.
 
 Templates see present values only inside `Assumptions.call`. An answer may be out of date by the time the task runs:
 `find` lists a directory in which an earlier task is expected to create a file, for example. `forecast.expected` holds
@@ -21,7 +21,6 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import may_be_true, read_boolean
-from pyplay.base.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
 from pyplay.base.source.shapes import is_map
 from pyplay.calls.examine import Terms, examine
 from pyplay.language.playbook.action_table import traits_of
@@ -104,6 +103,8 @@ class Previewer:
                     answer = await self._read(templar, args, check_mode=not must_run)
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
+            if runs and action.name in ("fetch", "wait_for") and unknown_in(args) is None and self._can_ask():
+                return Preview(changes=False if await self._is_done(templar, args) else None)
             if traits.always_runs(task, args) or traits.restarts(args) or traits.is_reloading_handler(task, args):
                 return Preview(changes=True)
             if runs and action.is_command_or_shell and unknown_in(args) is None and self._can_ask():
@@ -134,6 +135,19 @@ class Previewer:
             return None if answer.get("skipped") else add_standard_keys(answer)
         return None
 
+    async def _is_done(self, templar: Templar, args: ModuleOptions) -> bool:
+        """Whether a `fetch` has its file already, or the condition of a `wait_for` holds."""
+        if is_read_outdated(self._task, args, self._probe.forecast):
+            return False
+        call = extra_call(self._probe, templar, args, diff=False, check_mode=False)
+        if traits_of(self._task.resolved_action).name == "fetch":
+            return await self._probe.unchanged_fetch(call) is not None
+        if not (args.get("port") or args.get("path")):  # it only sleeps
+            return False
+        seconds = 1 if args.get("port") and args.get("search_regex") else 0  # the server needs time to answer
+        once = replace(call, args={**args, "delay": 0, "timeout": seconds})
+        return not (await action_of(self._task.resolved_action)(once)).get("failed")
+
     def _may_check(self, templar: Templar, args: ModuleOptions, *, runs: bool) -> bool:
         """Whether to run the action in check mode.
 
@@ -146,7 +160,7 @@ class Previewer:
             return False
         if not self._can_ask():
             return False
-        if runs or not (self._step.private or _uses_foreign_code_or_server(self._task, args)):
+        if runs or not (self._step.private or traits.may_ask_server(self._task, args)):
             return True
         # `--check` makes up an empty output and `rc: 0` for each command. Would the task run with those?
         as_in_check_mode = Assumptions(Flaw.INVENTED)
@@ -164,6 +178,7 @@ class Previewer:
             with inputs.watching_paths(None):  # the module's own code is not among the task's source files
                 finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
             reported.extend(finding.resources)
+            self._probe.unsure |= finding.unsure
             self._probe.readable_files |= finding.readable_files
             return finding.result
 
@@ -206,7 +221,7 @@ class Previewer:
                     changes=expected_work.changes if is_known else None, resources=expected_work.resources, diffs=diffs
                 )
         # "Nothing to do" may be wrong, so the preview leaves open whether the item changes something.
-        if not changes and (is_partial or self._is_outdated(reported)):
+        if not changes and (is_partial or self._is_outdated(reported) or self._probe.may_find_upgrades(args, reported)):
             return Preview(resources=resources)
         return Preview(add_standard_keys(answer), changes, resources, diffs)
 
@@ -237,12 +252,3 @@ def may_appear(answer: Result, forecast: Forecast) -> bool:
     is_missing = (is_map(stat) and not stat.get("exists")) or answer.get("matched") == 0  # `stat` or `find`
     has_failed = answer.get("rc") or answer.get("failed")
     return bool((is_missing or has_failed) and forecast.expected.changes_kind("package"))
-
-
-def _uses_foreign_code_or_server(task: Task, args: ModuleOptions) -> bool:
-    """Whether a preview of `task` would run third-party code, or ask a server."""
-    action = traits_of(task.resolved_action)
-    names_url = not (action.exact_check or action.whole_file) and "://" in str(args)
-    is_other_collection = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
-    fetches_source = action.moving_source  # such as a URL or a git branch
-    return is_other_collection or fetches_source or names_url

@@ -32,7 +32,17 @@ from pyplay.language.templating.unknowns.environment import FileText
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.plan.model import traits
-from pyplay.plan.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Author, Effect, Forecast, first_cause
+from pyplay.plan.model.forecast import (
+    ABSENT,
+    OPAQUE,
+    PROVISIONS,
+    REFRESHED,
+    UNSEEN,
+    Author,
+    Effect,
+    Forecast,
+    first_cause,
+)
 from pyplay.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.plan.model.steps import CONTROLLER, may_keep_content
 from pyplay.plan.model.traits import TEMPORARY_PATH, is_temporary_path
@@ -135,6 +145,14 @@ class ItemProbe:
     def in_turn(self, resources: Iterable[Resource]) -> InTurn:
         """Return what becomes of the probed `resources` after the changes that are expected of earlier items."""
         return in_turn(resources, self.forecast.expected_changes, Author(self._item.task.address, self._item.host))
+
+    def may_find_upgrades(self, args: ModuleOptions, resources: Iterable[Resource]) -> bool:
+        """Whether the item takes the latest packages from lists that it or an earlier task renews first."""
+        if not traits.upgrades_packages(self._item.task, args):
+            return False
+        forecast = self.forecast
+        has_new_sources = any(forecast.expected.writes(path) for each in resources for path in each.reads)
+        return bool(self.unsure or forecast.task_with_mark(REFRESHED) or has_new_sources)
 
     def expect(self, resources: Iterable[Resource]) -> None:
         """Tell later items of the changes that this one makes to `resources` if the host stays as it is now."""
@@ -264,7 +282,7 @@ class ItemProbe:
         is_third_party = traits_of(call.task.resolved_action).is_third_party
         if is_third_party and await cast("TaskRemote", call.remote).device():
             return await self._run_on_device(call)
-        if answer := await self._unchanged_fetch(call):
+        if not self.is_read_only_run and (answer := await self.unchanged_fetch(call)):
             self.unsure = True  # the file may change by itself, as a log does, and the apply then fetches it
             return answer
         with self.watching_sources():
@@ -274,14 +292,12 @@ class ItemProbe:
                 answer, self.unknown_content = await run_with_known_content(call)
         return answer
 
-    async def _unchanged_fetch(self, call: ActionCall) -> Result | None:
-        """Return the result of a `fetch` whose two files are equal, if no earlier task may write either of them."""
+    async def unchanged_fetch(self, call: ActionCall) -> Result | None:
+        """Return the result of a `fetch` whose two files are equal, unless the plan lists a change to its copy."""
         if traits_of(call.task.resolved_action).name != "fetch" or unknown_in(call.args) is not None:
             return None
-        if self.is_read_only_run or self.forecast.first or self.forecast.task_with_mark(UNSEEN):
-            return None
         answer = await fetch.result_if_unchanged(call)
-        return answer if answer and self.files.writer_of([answer["dest"]]) is None else None
+        return answer if answer and not self.files.listed_writer_of([answer["dest"]]) else None
 
     async def _run_on_device(self, call: ActionCall) -> Result:
         """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""

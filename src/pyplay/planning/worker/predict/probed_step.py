@@ -152,5 +152,6 @@ def _conclude_read(draft: ItemDraft, args: ModuleOptions, answer: dict[str, Any]
         names = fact_names_in(answer)
         draft.set_unknown([*names, *traits.fact_names(draft.item.task, args)], unknown.derived(defined=True))
         return {PREDICTED_RESULT_KEY: unknown}
-    draft.step = draft.new_step(Verdict.READ, answer=to_stored(answer), calls=())
+    follows_work = gathers_facts and bool(draft.probe.journal.earlier_work)
+    draft.step = draft.new_step(Verdict.READ, answer=to_stored(answer), calls=(), follows_work=follows_work)
     return answer

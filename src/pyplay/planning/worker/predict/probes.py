@@ -23,7 +23,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.plan.model.forecast import OPAQUE, UNSEEN, Forecast, first_cause
 from pyplay.plan.model.steps import Verdict
-from pyplay.plan.model.traits import interfering_task, is_really_skipped, is_reloading_handler
+from pyplay.plan.model.traits import interfering_task, is_really_skipped, is_reloading_handler, may_ask_server
 from pyplay.plan.model.values import to_stored
 from pyplay.tasks.predictions import LACKS, PossibleObjects
 
@@ -56,11 +56,13 @@ def judge(
     *,
     read_only: bool,
     unsure: bool,
+    earlier_work: str,
 ) -> Judgement:
     """Classify the `answer` that `task` gave in check mode.
 
     `read_only` means that the real run would do no more than the probe did. `unsure` means that the real call would
-    first change something that the prediction depends on, such as apt's package lists.
+    first change something that the prediction depends on, such as apt's package lists. `earlier_work` names a task
+    that may change any machine, and so may provide a server that `task` asks.
     """
     managed = [resource for resource in resources if resource.change is not Change.READ]
     changes = any(resource.changes for resource in managed)
@@ -71,6 +73,8 @@ def judge(
         cause = interfering_task(task, args, forecast)
     if not cause and answer.get("failed"):
         cause = _task_that_provides(answer.get(LACKS), forecast)
+        if not cause and may_ask_server(task, args):
+            cause = earlier_work
 
     if read_only:
         return Judgement(Verdict.READ, cause)

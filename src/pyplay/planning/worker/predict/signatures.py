@@ -96,7 +96,7 @@ def _may_be_standing(item: ItemRun, step: Step) -> bool:
         return False
     if step.diffs or step.transfer or any(each.changes for each in (*step.resources, *step.outlook.preview)):
         return False
-    if step.open_ended or step.on_device:  # nothing checks what it does
+    if step.open_ended or step.on_device or traits.upgrades_packages(task, args):  # nothing tells what it does
         return False
     if item.context.names.action_plugin(task) or (action.local_file and action.name != "script"):
         return False  # it reads files on the controller, and a plan without a preview does not know which

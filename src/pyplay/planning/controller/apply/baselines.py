@@ -1,0 +1,34 @@
+"""Make the lookups that an apply may outdate once before its first task. See `plan.snapshot.observations`."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.source import inputs
+from pyplay.language.playbook.addresses import Address
+from pyplay.language.templating.lookup_call import run_lookup
+from pyplay.plan.snapshot.observations import OBSERVED_LOOKUP, ObservedLookup, baseline_of
+from pyplay.plan.snapshot.replay import Replay
+
+if TYPE_CHECKING:
+    from pyplay.run.project import Project
+
+
+def take_baselines(project: Project) -> dict[str, str]:
+    """Return the baseline of each observed lookup of the plan that is being applied, by its key."""
+    replay = inputs.view()
+    records = replay.answers(OBSERVED_LOOKUP) if isinstance(replay, Replay) else ()
+    if not records:
+        return {}
+    loader = project.loader
+    variables = project.new_variables(list(loader.plays.values()))
+    tasks = {task.address: task for task in loader.tasks.values()}
+
+    def result_of(lookup: ObservedLookup) -> list[Any]:
+        task = tasks[Address(lookup.address).loaded_in(tasks)]
+        templar = variables.templar(lookup.host or None, loader.plays[task.play_id], task)
+        return run_lookup(templar, lookup.name, lookup.terms, lookup.options)
+
+    lookups = (ObservedLookup(*record) for record in records)
+    return {lookup.key: baseline_of(partial(result_of, lookup)) for lookup in lookups}
