@@ -24,7 +24,9 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import recording_in
 from pyplay.plan.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.plan.snapshot.extra_files import ExtraFiles
+from pyplay.plan.snapshot.observations import LOOKUP_WRITES
 from pyplay.plan.snapshot.replay import Replay
+from pyplay.plan.snapshot.replay_keys import key_of
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator, Sequence
@@ -117,6 +119,7 @@ def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Gener
     writes_here = (
         bool(plan.undecided_plays)
         or CONTROLLER in plan.hosts
+        or key_of((LOOKUP_WRITES,)) in snapshot.records
         or any(map(_may_write_to_controller, _distinct_steps(plan)))
     )
     replay = Replay(snapshot, writes_here=writes_here)

@@ -37,6 +37,8 @@ if TYPE_CHECKING:
 
 OBSERVED_LOOKUP = "observed-lookup"
 """The kind of record that holds the fields of an `ObservedLookup`."""
+LOOKUP_WRITES = "lookup-writes"
+"""The kind of record that says that a lookup of the apply will write a file."""
 _READ_AGAIN = "read-again"
 _LABEL = "source"
 _MAX_HASHED_BYTES = 1 << 20
@@ -44,7 +46,7 @@ _DATE_COMMAND = re.compile(r"""(/usr)?(/bin/)?date( +(-u|--utc|-I\w*|--iso-8601\
 
 
 class ObservedLookup(NamedTuple):
-    """A lookup that needs a baseline, and one task that makes it. `host` is "" for a task with `run_once`."""
+    """A lookup that needs a baseline, and where it is made. `host` and `address` are "" if none applies."""
 
     key: str
     name: str
@@ -93,8 +95,8 @@ def read_again(call: Call) -> None:
     if inputs.view().is_live or replay_key is NESTED:
         return
     inputs.constant(_mark_of(call), lambda: True)
-    if call.kind == "lookup" and replay_key is not None and replay_key.name and not tells_time(call.question):
-        host, address, _item = replay_key.name
+    if call.kind == "lookup" and not tells_time(call.question):
+        host, address, _item = (replay_key and replay_key.name) or ("", "", None)
         with suppress(UndefinedError, ValueError):  # an argument with an undefined value in it, or a cycle
             lookup = ObservedLookup(key_of(call.question), call.name, *call.arguments, host, address)
             inputs.constant((OBSERVED_LOOKUP, lookup.key), lambda: list(lookup))

@@ -66,7 +66,7 @@ class Replay(SnapshotView):
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns = int(snapshot.began.timestamp() * 1e9)
         self._started_ns = time.time_ns()
-        self.writes_here = writes_here
+        self._writes_here = writes_here
         # Note how the paths look before the first task, to tell the apply's own changes from earlier ones.
         watched = self.records if writes_here else {}
         self._fingerprints = {path: _fingerprint(path) for path in dict(records_of(watched, *OF_PATHS))}
@@ -86,7 +86,7 @@ class Replay(SnapshotView):
             return self._unrecorded(kind, path)
         if path not in self._fingerprints or _fingerprint(path) == self._fingerprints[path]:
             return record
-        if not self.writes_here:  # then only large files are watched
+        if not self._writes_here:  # then only large files are watched
             raise _stale_error(path)
         # List what the plan saw, with only the apply's own additions and deletions.
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
@@ -128,7 +128,7 @@ class Replay(SnapshotView):
             path = parent
 
     def _is_changed_by_apply(self, path: str) -> bool:
-        return self.writes_here and _fingerprint(path).changed_ns >= self._started_ns
+        return self._writes_here and _fingerprint(path).changed_ns >= self._started_ns
 
     def planned_content(self, path: str) -> bytes | None:
         """If the apply has written or deleted the file `path`, return what the plan had there. Otherwise None."""

@@ -22,12 +22,13 @@ def take_baselines(project: Project) -> dict[str, str]:
     if not records:
         return {}
     loader = project.loader
-    variables = project.new_variables(list(loader.plays.values()))
+    plays = list(loader.plays.values())
+    variables = project.new_variables(plays)
     tasks = {task.address: task for task in loader.tasks.values()}
 
     def result_of(lookup: ObservedLookup) -> list[Any]:
-        task = tasks[Address(lookup.address).loaded_in(tasks)]
-        templar = variables.templar(lookup.host or None, loader.plays[task.play_id], task)
+        task = tasks.get(Address(lookup.address).loaded_in(tasks))
+        templar = variables.templar(lookup.host or None, loader.plays[task.play_id] if task else plays[0], task)
         return run_lookup(templar, lookup.name, lookup.terms, lookup.options)
 
     lookups = (ObservedLookup(*record) for record in records)

@@ -152,7 +152,10 @@ def _run_tasks(
 def _run_playbooks(apply: ApplyProgress, options: ApplyOptions, recording: Recording | None, observer: Observer) -> int:
     project = apply.project
     ledger_view = recording and recording.recorder.ledger_view
-    mode = ApplyMode(apply.plan, options, project.loader.tasks.values(), ledger_view, take_baselines(project))
+    baselines = take_baselines(project)
+    mode = ApplyMode(apply.plan, options, project.loader.tasks.values(), ledger_view, baselines)
+    if baselines:  # the controller makes lookups, too, as for a play's `hosts`
+        project.environment.reader = mode.read
     try:
         return apply.guard.run_playbooks(
             project,

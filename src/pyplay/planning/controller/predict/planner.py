@@ -134,9 +134,15 @@ class Planner(Observer):
     ) -> None:
         """Leave the inventory unknown if it is refreshed after a task that may change it."""
         del iterator, hosts, handlers
+        self._publish_work()
         if self._first_work and refreshes_inventory(task):
             self._unknown_inventory = f"the inventory that is refreshed after '{self._first_work}'"
             self._journal.add(CONTROLLER, Effect(task=self._first_work, marks=(REGROUPS,)))
+
+    def _publish_work(self) -> None:
+        """Tell the workers of the first work. If its result did, timing would decide whether its other hosts see it."""
+        if self._first_work:
+            self._journal.add_work(self._first_work)
 
     def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
         """Return the `hosts` that are certain to reach a meta task. On the other hosts, the task is left undecided."""
@@ -170,8 +176,7 @@ class Planner(Observer):
 
         Hosts share a round if their uncertainty is the same, and a failure would be rescued on all of them or on none.
         """
-        if self._first_work:  # not sooner, or it would be a matter of timing whether the task's other hosts see it
-            self._journal.add_work(self._first_work)
+        self._publish_work()
         groups: defaultdict[tuple[Uncertainty | None, bool, frozenset[str] | None], list[str]] = defaultdict(list)
         for work in rounds:
             for host in work.hosts:

@@ -11,23 +11,17 @@ Say that a `copy` sends `files/app.conf` to its host. There are two ways in whic
 from __future__ import annotations
 
 import posixpath
-import re
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source import inputs
-from pyplay.language.playbook.vars_files import choices
-from pyplay.language.templating.scope import Scope, unwrapped
 from pyplay.language.templating.unknowns.present import Flaw
-from pyplay.language.templating.unknowns.value import Unknown
-from pyplay.language.variables.scope import VariableScope
 from pyplay.plan.model.forecast import OPAQUE, UNSEEN, Effect, Forecast, first_cause
 from pyplay.plan.model.steps import CONTROLLER
 from pyplay.plan.snapshot.observations import assume_unchanged
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Mapping
 
-    from pyplay.language.playbook.model import Play
     from pyplay.planning.worker.predict.forecast_log import ForecastLog
 
 LISTED_WRITES = "listed writes on the controller"
@@ -35,8 +29,6 @@ LISTED_WRITES = "listed writes on the controller"
 
 It has the mark UNSEEN after a task that acts on the controller only after a failure.
 """
-IN_VARS_DIRECTORY = re.compile(r"(?:host|group)_vars/[^\s'\"]*")
-"""Finds the end of a path in `host_vars` or `group_vars`."""
 
 
 class Writer(NamedTuple):
@@ -59,6 +51,11 @@ class ControllerFiles:
     def has_changes(self) -> bool:
         """Whether a task that counts as a change acts on the controller."""
         return bool(self._possible.first)
+
+    @property
+    def listed_paths(self) -> Mapping[str, str]:
+        """Maps each path that the plan lists as changing to its task."""
+        return self._listed.paths
 
     def add_write(self, writer: str, paths: Collection[str]) -> None:
         """Tell later tasks that `writer`, which is no task, creates or changes `paths`."""
@@ -90,28 +87,6 @@ class ControllerFiles:
     def listed_writer_of(self, paths: Collection[str]) -> str:
         """Return a task that the plan lists as changing one of `paths`, or ""."""
         return _task_writing(self._listed, paths)
-
-    def listed_writer_of_variables(self, play: Play) -> str:
-        """Return a task that the plan lists as changing a file from which the hosts of `play` get variables, or ""."""
-        if not self._listed.paths:
-            return ""
-        names = {posixpath.basename(str(name)) for entry in play.vars_files for name in choices(entry)}
-        return first_cause(
-            task
-            for path, task in self._listed.paths.items()
-            if IN_VARS_DIRECTORY.search(path) or posixpath.basename(path.rstrip("/")) in names
-        )
-
-    def check_variable(self, scope: Scope, name: str, _raw: object) -> None:
-        """Raise UnknownUseError if the variable `name` comes from a file to which the plan lists a change."""
-        variables = unwrapped(scope)
-        source = variables.source_of(name) if isinstance(variables, VariableScope) else None
-        if source is None or source.origin is None:
-            return
-        path = source.origin.path
-        is_read_again = source.layer.startswith("vars_files") or IN_VARS_DIRECTORY.search(path)
-        if is_read_again and (task := self.listed_writer_of([inputs.abspath(path)])):
-            Unknown(f"the variables that '{task}' writes").refuse()
 
     def writer_of_sources(self, paths: Collection[str], *, has_failed: bool = False) -> Writer | None:
         """Like `writer_of`, for files of the playbook itself, which are assumed to stay unless a change is listed.

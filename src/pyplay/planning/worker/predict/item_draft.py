@@ -23,8 +23,7 @@ from pyplay.plan.model import traits
 from pyplay.plan.model.forecast import GUESSED, OPAQUE, PROVISIONS, REFRESHED, UNSEEN, Effect
 from pyplay.plan.model.read_only_tasks import is_declared, leaves_nothing
 from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK, Step, Verdict
-from pyplay.plan.model.values import to_stored
-from pyplay.planning.worker.predict.controller_files import IN_VARS_DIRECTORY, LISTED_WRITES
+from pyplay.planning.worker.predict.controller_files import LISTED_WRITES
 from pyplay.planning.worker.predict.forecast_log import unlisted_files_of, variables_of
 from pyplay.planning.worker.predict.predicted_results import ResultShape
 from pyplay.planning.worker.predict.present_values import value_before
@@ -245,8 +244,7 @@ class Effects:
         if written := tuple(path for each in changing for path in each.writes):
             return written
         if traits_of(self.task.resolved_action).runs_command:
-            of_variables = IN_VARS_DIRECTORY.findall(str(to_stored(args)))
-            return (*traits.paths_in({name: args.get(name) for name in ("creates", "removes")}), *of_variables)
+            args = {name: args.get(name) for name in ("creates", "removes")}
         return traits.possible_effect(self.task, args).paths or tuple(traits.paths_in(args))
 
     def _download(self, args: ModuleOptions) -> Effect | None:

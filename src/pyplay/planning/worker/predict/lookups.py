@@ -34,7 +34,7 @@ from pyplay.language.templating.own_variables import IS_FOR_OPTION
 from pyplay.language.templating.read_hook import read_plainly
 from pyplay.language.templating.unknowns.present import Flaw, Present, assume, is_preview
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
-from pyplay.plan.snapshot.observations import asks_outside, is_observation, read_again
+from pyplay.plan.snapshot.observations import LOOKUP_WRITES, asks_outside, is_observation, read_again
 from pyplay.plan.snapshot.replay_keys import CURRENT, NESTED, during, key_of
 from pyplay.planning.worker.predict.controller_files import ControllerFiles, Writer
 
@@ -168,6 +168,7 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
             value = compute()
     except UnknownUseError:
         if _writes_files(call):
+            inputs.constant((LOOKUP_WRITES,), lambda: True)
             files.add_write(f"the {short_name(call.name)} lookup", paths)
         raise
     except Exception as raised:  # noqa: BLE001  # plugin code may raise anything; it is raised again

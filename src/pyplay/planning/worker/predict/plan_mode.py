@@ -37,6 +37,7 @@ from pyplay.planning.worker.predict.planned_item import PlannedItem, uncertainty
 from pyplay.planning.worker.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.worker.predict.present_values import with_loop_variables
 from pyplay.planning.worker.predict.probed_item import ItemProbe
+from pyplay.planning.worker.predict.variable_files import VariableFiles
 from pyplay.recording.worker.attachments import Attachments, steps_of
 from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.recording.worker.task_recorder import TaskRecorder
@@ -171,18 +172,19 @@ class _PlannedTask(TaskHooks):
         if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the inventory groups that '{cause}' may change", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
-        self._guessed_after = ""  # an `UNSEEN` task, if this one has read a variable that was set after it
+        self._guessed_after = ""  # a task that has not run, if it may change a variable that this one has read
         self._variables = setup.journal.forecast(variables_of(run.host))  # marks the guessed variables
-        files = ControllerFiles(setup.journal)
-        if writer := files.listed_writer_of_variables(run.play):
-            run.base = watched(run.base, files.check_variable)
-            if not self._variables.task_with_mark(NEW_FACTS):  # the file may get new variables, too
-                setup.journal.add(variables_of(run.host), Effect(task=writer, marks=(NEW_FACTS,)))
-        if self._variables.marks:
+        files = VariableFiles(setup.journal)
+        writer = files.writer(run.play)
+        self._variable_files = files if writer else None
+        if writer and not self._variables.task_with_mark(NEW_FACTS):  # the file may get new variables, too
+            setup.journal.add(variables_of(run.host), Effect(task=writer, marks=(NEW_FACTS,)))
+        if writer or self._variables.marks:
             run.base = watched(run.base, self._note_read)
 
-    def _note_read(self, _scope: Scope, name: str, _raw: object) -> None:
-        self._guessed_after = self._guessed_after or self._variables.task_with_mark(GUESSED + name)
+    def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
+        command = self._variable_files.command_naming(scope, name) if self._variable_files else ""
+        self._guessed_after = self._guessed_after or command or self._variables.task_with_mark(GUESSED + name)
 
     def skipped(self) -> TaskResult | None:
         return self._recorder.skipped()

@@ -33,7 +33,7 @@ from pyplay.plan.model import traits
 from pyplay.plan.model.conditions import truth_of
 from pyplay.plan.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, UNSEEN, Forecast
 from pyplay.plan.model.read_only_tasks import leaves_nothing
-from pyplay.plan.model.steps import Step, Verdict, only_changes_caches, only_refreshes
+from pyplay.plan.model.steps import CONTROLLER, Step, Verdict, only_changes_caches, only_refreshes
 from pyplay.plan.model.values import to_stored
 from pyplay.plan.snapshot.replay_keys import ReplayKey
 from pyplay.planning.worker.predict.expectation import ExpectedItem
@@ -49,6 +49,7 @@ from pyplay.planning.worker.predict.shown_arguments import with_shown_arguments
 from pyplay.planning.worker.predict.signatures import signature_of
 from pyplay.planning.worker.predict.undecided_probes import with_probes, with_readable_files
 from pyplay.planning.worker.predict.undecided_step import leave_undecided, undecided_step
+from pyplay.planning.worker.predict.variable_files import add_command
 from pyplay.recording.worker.item_recorder import contacts_host, replay_key_name
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.registry import action_of
@@ -185,6 +186,9 @@ class PlannedItem:
             draft.effects.add_unlisted_files(step, args)
             self._probe.temporary_paths.add_work(self._item.task, args)
             draft.step = replace(step, irreversible=self._is_irreversible(step, args))
+        is_command = step is not None and not step.is_idle and traits_of(step.action).runs_command
+        if is_command and self._probe.machine() == CONTROLLER:
+            add_command(self._probe.journal, self._item.task.label, self._item.arguments or self._item.task.args)
         if draft.step is not None:
             draft.step = await with_readable_files(with_shown_arguments(draft.step, self._item), self._probe)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
