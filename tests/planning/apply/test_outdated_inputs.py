@@ -256,3 +256,13 @@ def test_the_controller_reads_again_for_the_hosts_of_a_play(pyplay):
     write(pyplay, [], {"site.yml": json.dumps(plays)})
     succeed(pyplay, *APPLY, "site.yml")
     assert not (pyplay.root / "stored").exists()
+
+
+@pytest.mark.parametrize(("first", "code"), [({"wait_for_connection": {}}, 0), ({"ping": {}}, 4)])
+def test_a_host_that_the_playbook_starts_and_waits_for_is_set_up(pyplay, first, code):
+    plays = [
+        {"hosts": "localhost", "gather_facts": False, "tasks": [{"command": f"rm {TOP}down.web1"}]},
+        {"hosts": "web1", "gather_facts": False, "tasks": [first, store("'x'")]},
+    ]
+    write(pyplay, [], {"site.yml": json.dumps(plays), "down.web1": ""})
+    assert (pyplay(*APPLY, "site.yml").code, (pyplay.root / "stored").exists()) == (code, code == 0)

@@ -70,7 +70,7 @@ SILENT = "silent"
 REFRESHED = "refreshed"
 """The machine's package lists may have been renewed, so that they offer newer versions."""
 PROVISIONS = "provisions"
-"""Set on the controller's forecast: new machines may have been created."""
+"""The machine may have been created. On the controller's forecast, this says so of all machines."""
 REGROUPS = "regroups"
 """Set on the controller's forecast: the inventory may have changed."""
 

@@ -265,6 +265,10 @@ class ItemProbe:
         # that is down for one that this task will create.
         if traits_of(task.resolved_action).name in ("raw", "script") and not self.files.has_changes:
             await cast("TaskRemote", call.remote).reach()
+        # The playbook expects that this host may not be up yet, so an earlier task on the controller may start it.
+        if traits_of(task.resolved_action).name == "wait_for_connection" and self.files.has_changes:
+            starter = self.journal.forecast(CONTROLLER).first
+            self.journal.add(self.machine(), Effect(task=starter, marks=(PROVISIONS,)))
         if not traits.always_runs(task, args):
             return traits_of(task.resolved_action).waits  # a plan never waits
         # From here on, the task runs in every apply, as a command without `creates` does.
@@ -370,7 +374,8 @@ class ItemProbe:
             cause = opaque or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
         else:
             # The host cannot be used now, but an earlier task may create it or its login user.
-            cause = opaque or forecast.changes_kind("user") or controller.task_with_mark(PROVISIONS)
+            provisioner = forecast.task_with_mark(PROVISIONS) or controller.task_with_mark(PROVISIONS)
+            cause = opaque or forecast.changes_kind("user") or provisioner
             if cause:  # later tasks need not try
                 self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
         if cause:
