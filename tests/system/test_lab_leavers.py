@@ -1,4 +1,4 @@
-"""Accounts leave and return. A removal changes no file's owner, and an apply warns about a reused UID."""
+"""Accounts leave and return. A removal changes no file's owner, and an apply skips the UID of a left home."""
 
 from __future__ import annotations
 
@@ -85,11 +85,18 @@ def test_a_home_that_is_deleted_is_not_reported(lab: Any, apply) -> None:
     assert "its home directory remains" not in text
 
 
-def test_an_apply_warns_once_about_a_reused_uid_and_about_a_home_of_somebody_else(lab: Any, apply) -> None:
+def test_a_newcomer_gets_another_uid_and_a_user_who_returns_the_old_one(lab: Any, apply) -> None:
+    uid = int(lab.exec(HOST, "id -u ann"))
+    apply([], ["red"])
+    assert "warning" not in apply(["bob"], ["red"])
+    assert "warning" not in apply(["bob", "ann"], ["red"])
+    assert lab.exec(HOST, "id -u ann; id -u bob; stat -c %U /home/ann/tool").split() == [str(uid), str(uid + 1), "ann"]
+
+
+def test_an_apply_warns_once_about_a_home_of_somebody_else(lab: Any, apply) -> None:
     uid = lab.exec(HOST, "id -u ann").strip()
     apply([], ["red"])
-    assert f"user bob gets UID {uid}, which already owns /home/ann:" in apply(["bob"], ["red"])
-    assert "warning" not in apply(["bob"], ["red"])
+    apply(["bob"], ["red"], "site.yml")  # a regular run chooses the UID as ansible-core does
     text = apply(["bob", "ann"], ["red"])
     assert f"user ann does not own its home /home/ann, which belongs to UID {uid} (bob)" in text
     assert lab.exec(HOST, "stat -c %U /home/ann /home/ann/tool").split() == ["bob", "bob"]
@@ -161,9 +168,7 @@ def test_files_that_0_8_0_reassigned_are_restored(lab: Any, apply, command: tupl
 
 
 @pytest.mark.parametrize("number", seeds(range(1), fresh=3))
-def test_in_a_random_history_no_removal_changes_an_owner_and_each_inherited_home_is_named(
-    lab: Any, apply, number: int
-) -> None:
+def test_in_a_random_history_no_removal_changes_an_owner_and_no_home_is_inherited(lab: Any, apply, number: int) -> None:
     chance, present = random.Random(number), {"ann"}
     for _ in range(4):
         toggled = set(chance.sample(["ann", "bob", "cyd"], chance.randint(1, 2)))
@@ -178,5 +183,4 @@ def test_in_a_random_history_no_removal_changes_an_owner_and_each_inherited_home
         text = apply(sorted(present), ["red"], *PRUNE, "-v")  # which also shows repeated warnings
         for name in arriving:
             owned = set(lab.exec(HOST, f"find /home -mindepth 1 -maxdepth 1 -user {name}").split())
-            assert (f"user {name} does not own its home" in text) == (f"/home/{name}" not in owned)
-            assert (f"user {name} gets UID" in text) == bool(owned - {f"/home/{name}"})
+            assert owned == {f"/home/{name}"}, text

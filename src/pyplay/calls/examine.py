@@ -42,6 +42,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import SENT_FILES
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadResourceError, mapping_of, resources_of
+from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.plan.model.values import to_stored
 from pyplay.remote.module_utils.readability import BARRIERS, is_public
@@ -52,7 +53,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable, Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
-    from pyplay.ledger.resources.declarations import DesiredResources
+    from pyplay.ledger.resources.declarations import Declaration, DesiredResources
     from pyplay.ledger.resources.model import Resource
     from pyplay.plan.model.steps import Call
     from pyplay.tasks.actions.base import Remote
@@ -84,6 +85,7 @@ class Terms:
         each: The arguments of many calls, which the host makes in check mode instead of this one.
         differences: Whether a call that would change something, or fails, also names the files that differ.
         user_directories: For a call that may give a user a UID, the recorded directories whose owners the host checks.
+        left_homes: For a call that may create a user, the homes that removals have left, each with its user's name.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])
@@ -99,6 +101,7 @@ class Terms:
     each: Sequence[ModuleOptions] = ()
     differences: bool = False
     user_directories: Mapping[str, str] | None = None
+    left_homes: Mapping[str, str] | None = None
 
 
 class _Unchanged(NamedTuple):
@@ -259,6 +262,7 @@ class _Examiner:
         self._table: dict[str, Any] = {}  # the module's `OPTIONS`
         self._builtin = ""  # the name of the module, if it is built in
         self._secret_options: tuple[str, ...] = ()
+        self._declaration: Declaration | None = None
         self._desired: DesiredResources | None = None  # for a third-party module, what its arguments ask for
 
     def __call__(self, module: BuiltModule, access: HostAccess) -> tuple[BuiltModule, dict[str, Any] | None]:
@@ -300,6 +304,7 @@ class _Examiner:
             from pyplay.ledger.resources.declarations import declaration_of  # noqa: PLC0415
 
             declaration = declaration_of(module.name, self._table["resource"])
+        self._declaration = declaration
         desired = self._desired = None if declaration is None else declaration.desired_resources(self._args)
         return self._serialized_terms() | {
             "wish": desired and desired._asdict(),  # the host's name for the desired resources
@@ -315,6 +320,8 @@ class _Examiner:
             instructions["differences"] = True
         if terms.user_directories:
             instructions["user_directories"] = dict(terms.user_directories)
+        if terms.left_homes:
+            instructions["left_homes"] = dict(terms.left_homes)
         if terms.each:
             instructions["each"] = to_stored(terms.each)
         if terms.approved is not None:
@@ -344,6 +351,12 @@ class _Examiner:
         except BadResourceError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
+        if self._declaration and self._declaration.place:  # a removal must go to the place of the creation
+            place = {PLACE: self._declaration.place_digest(self._args, cast("TaskRemote", remote).environment)}
+            resources = tuple(
+                replace(each, kept={**each.kept, **place}) if None in (each.before, each.after) else each
+                for each in resources
+            )
         unsure = bool(result.pop(UNSURE, False))
         barriers = result.pop(BARRIERS, None)
         files = list(barriers.items())[:_MAX_FILES] if is_map(barriers) else []

@@ -45,15 +45,22 @@ def accept_observed(ledger: Ledger, answer: MachineState) -> None:
         update(ledger, transaction)
 
 
-def forget_observed(ledger: Ledger, stack: str, hosts: Collection[str]) -> None:
-    """Stop comparing the files of `stack` on `hosts`, from which it has been destroyed. Raises LedgerError."""
+def forget_files(ledger: Ledger, files: Collection[tuple[str, str]]) -> None:
+    """Stop comparing `files`, which are pairs of a machine and a path. Raises LedgerError."""
 
     def transaction() -> Transaction:
         changes = Transaction()
-        for machine in observed_by_machine(ledger, stack, hosts):
+        for machine in {machine for machine, _ in files}:
             recorded = ObservedFiles(ledger, machine)
-            recorded.drop(lambda file: file.stack == stack and file.host in hosts)
+            recorded.drop(lambda file, machine=machine: (machine, file.path) in files)
             changes.put.extend(recorded.documents())
         return changes
 
-    update(ledger, transaction)
+    if files:
+        update(ledger, transaction)
+
+
+def forget_observed(ledger: Ledger, stack: str, hosts: Collection[str]) -> None:
+    """Stop comparing the files of `stack` on `hosts`, from which it has been destroyed. Raises LedgerError."""
+    by_machine = observed_by_machine(ledger, stack, hosts)
+    forget_files(ledger, {(machine, file.path) for machine, files in by_machine.items() for file in files})

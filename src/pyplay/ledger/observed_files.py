@@ -13,9 +13,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import OBSERVED
-from pyplay.ledger.model import SECRET_TEXT, ChangeRecord, Claim, Document, LedgerEntry
+from pyplay.ledger.documents import OBSERVED, update
+from pyplay.ledger.model import ACTION, SECRET_TEXT, ChangeRecord, Claim, Document, LedgerEntry, Transaction
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -70,6 +71,8 @@ class ObservedFiles:
     Attributes:
         files: The files that `drift` compares, by path, oldest first.
         secret_paths: The files that ever changed during a task with a secret or `no_log`.
+        created: The paths that commands and handlers have created.
+        left_homes: The homes that remain of removed users, each with its user's name.
     """
 
     def __init__(self, ledger: Ledger, machine: str, document: Document | None = None) -> None:
@@ -79,10 +82,19 @@ class ObservedFiles:
         stored: Any = body if is_map(body) else {"files": [], "secret": []}
         self.files = {row[0]: ObservedFile(*row) for row in stored["files"]}
         self.secret_paths: dict[str, None] = dict.fromkeys(stored["secret"])
+        # Ledger 9 does not tell created files from changed ones.
+        self.created: dict[str, None] = dict.fromkeys(stored.get("created", self.files))
+        self.left_homes: dict[str, str] = dict(stored.get("homes", ()))
         self._stored = dumps(self._body())
 
     def _body(self) -> dict[str, Any]:
-        return {"files": [*self.files.values()][-_MAX_FILES:], "secret": [*self.secret_paths][-_MAX_FILES:]}
+        lists = {
+            "files": self.files.values(),
+            "secret": self.secret_paths,
+            "created": self.created,
+            "homes": self.left_homes.items(),
+        }
+        return {name: [*items][-_MAX_FILES:] for name, items in lists.items()}
 
     def documents(self) -> list[Document]:
         """Return the document to store, if it has changed."""
@@ -104,6 +116,8 @@ class ObservedFiles:
             binding=claim.binding,
             is_hidden=LedgerEntry(key=report.key, secret=report.resource.secret).is_hidden,
         )
+        if report.resource.before is None and (claim.handler or traits_of(claim.action).runs_command):
+            self.created[path] = None
         if SECRET_TEXT in report.resource.secret:
             self.secret_paths[path] = None
 
@@ -136,9 +150,22 @@ class ObservedFiles:
         self.drop(lambda file: file.path in reverted_paths or (file.stack, file.host, file.address) in tasks)
 
 
+def record_left_home(ledger: Ledger, machine: str, home: str, user: str) -> None:
+    """Record that `home` remains of the removed `user`. Raises LedgerError."""
+
+    def transaction() -> Transaction:
+        recorded = ObservedFiles(ledger, machine)
+        recorded.left_homes[home] = user
+        return Transaction(put=[*recorded.documents()])
+
+    update(ledger, transaction)
+
+
 def changes_file(report: Report) -> bool:
     """Whether `report` is about a change of a file on its machine, or of a part of one."""
     resource = report.resource
+    if report.key.kind == ACTION:  # it `writes` what its option `creates` names
+        return bool(resource.writes)
     is_file = report.key.kind == "path" or bool(resource.edit and resource.writes)
     return resource.changes and is_file and not resource.endpoint
 
@@ -150,7 +177,9 @@ def following(ledger: Ledger, reports: Iterable[Report]) -> list[Document]:
         machine = report.key.scope
         if machine not in by_machine:
             by_machine[machine] = ObservedFiles(ledger, machine)
-        if report.observation:
+        if report.key.kind == ACTION:
+            by_machine[machine].created |= dict.fromkeys(report.resource.writes)
+        elif report.observation:
             by_machine[machine].add(report)
         else:
             by_machine[machine].follow(report)

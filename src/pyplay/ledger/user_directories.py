@@ -9,7 +9,7 @@ import posixpath
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection, Iterable
 
     from pyplay.ledger.model import LedgerEntry
 
@@ -31,3 +31,15 @@ def user_directories(entries: Iterable[LedgerEntry]) -> dict[str, str]:
             owners[entry.key.identity] = owner
     tops = [(path, owner) for path, owner in owners.items() if owners.get(posixpath.dirname(path)) != owner]
     return dict(tops[:MAX_DIRECTORIES])
+
+
+def left_homes(entries: Collection[LedgerEntry]) -> dict[str, str]:
+    """Return the user's name by path, for the homes that pyplay has created, and that are left without their users."""
+    users = {entry.key.id for entry in entries if entry.key.kind == "user"}
+    left = (entry for entry in entries if entry.ended and entry.key.kind == "path")
+    return {
+        entry.key.identity: need.identity
+        for entry in left
+        for need in entry.needs
+        if need.kind == "user" and need not in users and entry.ended[0].implied
+    }

@@ -80,6 +80,17 @@ def test_an_undo_table_matches_the_published_module(wheel: zipfile.ZipFile, modu
     assert not list(undo_mismatches(SHIPPED[module].undo, documented_options(wheel, "modules", module)))
 
 
+REMOVED_BY_NAME = [name for name, each in SHIPPED.items() if (each.undo or {}).get("remove") and not each.by_id]
+UNSAFE = {"community.general.ini_file": ["values"], "community.postgresql.postgresql_pg_hba": ["rules"]}
+
+
+@pytest.mark.parametrize("module", [name for name in REMOVED_BY_NAME if "ansible.mysql." not in name])
+def test_each_published_option_is_known_unless_it_is_unsafe(wheel: zipfile.ZipFile, module: str) -> None:
+    options = documented_options(wheel, "modules", module)
+    args = {word: "x" for name, each in options.items() for word in (name, *each.get("aliases", ()))}
+    assert SHIPPED[module].unknown_options(args | {"newer": "x"}) == [*UNSAFE.get(module, ()), "newer"]
+
+
 @pytest.mark.parametrize("module", [name for name in SHIPPED if SHIPPED[name].by_id])
 def test_a_by_id_table_matches_the_published_modules(wheel: zipfile.ZipFile, module: str) -> None:
     def spellings(name: str) -> set[str]:

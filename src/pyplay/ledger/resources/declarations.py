@@ -11,6 +11,7 @@ import posixpath
 import re
 from collections.abc import Mapping
 from dataclasses import field
+from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -24,7 +25,7 @@ from pyplay.base.source.text import SourceMap
 from pyplay.base.source.yaml import load_file, load_text
 from pyplay.ledger.resources import cloud
 from pyplay.ledger.resources.entries import is_name
-from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.resources.model import Change, Resource, text_digest
 from pyplay.ledger.resources.undo import SHAPE, is_undo_table
 
 if TYPE_CHECKING:
@@ -50,7 +51,9 @@ class DesiredResources(NamedTuple):
         endpoint: The server that they are on. Empty for the host itself.
         present: Whether they should exist.
         attributes: The attribute values that the arguments specify.
-        created: Maps keys of the module's result to regular expressions. A match means that the resource is new.
+        created: For each name, maps keys of the module's result to regular expressions. A match means that the resource
+            is new.
+        whole_file: The file that is the whole resource, if any.
         file: The file that contains the resources, if any.
         paths: The absolute paths among the arguments.
         link: Whether `file` is a link that the module sets.
@@ -62,7 +65,8 @@ class DesiredResources(NamedTuple):
     endpoint: str
     present: bool
     attributes: dict[str, Any]
-    created: dict[str, str]
+    created: dict[str, dict[str, str]]
+    whole_file: str
     file: str
     paths: list[str]
     link: bool
@@ -79,11 +83,15 @@ class Declaration:
     kind: str
     identity: Sequence[str] = ()
     each: str = ""
+    lists: Sequence[str] = ()
+    synonyms: Mapping[str, Sequence[Any]] = field(default_factory=dict[str, Any])
     file: str = ""
     link: Sequence[str] = ()
     whole_file: Sequence[str] = ()
     needs: Mapping[str, str] = field(default_factory=dict[str, str])
     endpoint: Sequence[str] = ()
+    place: Sequence[str] = ()
+    harmless: Sequence[str] | None = None
     attributes: Sequence[str] = ()
     absent: Mapping[str, Sequence[Any]] = field(default_factory=lambda: {"state": ["absent"]})
     actions: Mapping[str, Sequence[Any]] = field(default_factory=dict[str, Any])
@@ -110,41 +118,71 @@ class Declaration:
         file = _option_text(args, self.file)
         if self.link:
             file = posixpath.join(*(_option_text(args, option) for option in self.link))
-        names = [name + instance for name in self._names(args)]
-        if not names or (self.file and not file):
+        single_calls = self.single_calls(args)
+        if not single_calls or (self.file and not file):
             return None
-        needs: list[tuple[str, str]] = []
+        # Deleting the resource under another spelling would delete this one, too.
+        spellings = product(*(_synonyms_of(args, option, values) for option, values in self.synonyms.items()))
+        other_names = {name for spelling in spellings for name in self.single_calls({**args, **dict(spelling)})}
+        needs = [(self.kind, name) for name in sorted(other_names.difference(single_calls))]
+        if _is_path(self.only_file(args)):
+            needs.append(("path", self.only_file(args)))
         for kind, option in self.needs.items():
             needed = map(str.strip, _option_text(args, option).split(","))
             needs += [(str(kind), name + instance) for name in needed if name]
         attributes = {_spellings(option)[0]: _option_text(args, option) for option in self.attributes}
         return DesiredResources(
             kind=self.kind,
-            names=list(dict.fromkeys(names)),
+            names=list(single_calls),
             endpoint=endpoint,
             present=not has_any_value(args, self.absent),
             attributes={name: value for name, value in attributes.items() if value},
-            created=dict(self.created),
+            # A result says nothing about one of several resources, unless the patterns name it.
+            created={
+                name: self._signs(call) for name, call in single_calls.items() if self.lists or len(single_calls) == 1
+            },
+            whole_file=self.only_file(args),
             file=file,
             paths=[value for name, value in args.items() if name.endswith(("path", "src", "file")) and _is_path(value)],
             link=bool(self.link),
             needs=needs,
         )
 
-    def _names(self, args: ModuleOptions) -> list[str]:
-        """Return the names of a call's resources: the values of `identity`, and one of `each`, joined by colons.
+    def single_calls(self, args: ModuleOptions) -> dict[str, ModuleOptions]:
+        """Return the name of each resource of a call, and the arguments that narrow the call to that resource.
 
-        A module that declares neither has the one resource "system".
+        A name has the values of `identity`, and one of `each`, joined by colons. A module that declares neither has the
+        one resource "system".
         """
-        common = [_option_text(args, option) for option in self.identity]
-        if self.each:
-            values = [value.strip() for value in _option_text(args, self.each).split(",") if value]
-            names = [":".join((*common, value)) for value in values]
-        elif self.identity and not any(common):
-            names = []
-        else:
-            names = [":".join(common)]
-        return [name.strip(":") or "system" for name in names]
+        each = [self.each] if self.each else []
+        _, instance = self._scope(args)
+        calls: dict[str, ModuleOptions] = {}
+        for items in product(*(_items_of(args, option) for option in (*self.lists, *each))):
+            call = {**args, **dict(items)}
+            name = ":".join(_option_text(call, option) for option in (*self.identity, *each)).strip(":")
+            if name or not self.identity:
+                calls[(name or "system") + instance] = call
+        return calls
+
+    def _signs(self, call: ModuleOptions) -> dict[str, str]:
+        """Return `created`, with the values that `call` has for `lists` in place of their placeholders."""
+        signs = dict(self.created)
+        for option in self.lists:
+            placeholder, value = f"{{{_spellings(option)[0]}}}", re.escape(_option_text(call, option))
+            signs = {key: pattern.replace(placeholder, value) for key, pattern in signs.items()}
+        return signs
+
+    def place_digest(self, args: ModuleOptions, environment: ModuleOptions) -> str:
+        """Return a short digest of the values that a call with `args` and `environment` has for `place`."""
+        return text_digest(repr([_option_text({**environment, **args}, option) for option in self.place]))[:8]
+
+    def unknown_options(self, args: ModuleOptions) -> list[str]:
+        """Return the options in `args` with which a removal might affect more than the call's resources."""
+        if self.harmless is None:
+            return []
+        identifying = (*self.identity, self.each, self.file, *self.endpoint, *self.place, *self.absent)
+        known = {name for option in (*identifying, *self.attributes, *self.harmless) for name in _spellings(option)}
+        return [name for name, value in args.items() if name not in known and value is not None and name[:1] != "_"]
 
     def only_file(self, args: ModuleOptions) -> str:
         """Return the file that is the whole effect of a call with `args`, or ""."""
@@ -163,7 +201,7 @@ class Declaration:
         if self.file or self.link or is_watched:
             return True
         undo: Mapping[str, Any] = self.undo or {}
-        if has_any_value(args, undo.get("unless", {})):
+        if has_any_value(args, undo.get("unless", {})) or self.unknown_options(args):
             return False
 
         def can_revert(change: Resource) -> bool:
@@ -280,6 +318,24 @@ def _option_text(args: ModuleOptions, option: str) -> str:
     return ",".join(map(_normalize, value)) if is_list(value) else _normalize(value)
 
 
+def _spelling_in(args: ModuleOptions, option: str) -> str:
+    return next((name for name in _spellings(option) if args.get(name) is not None), _spellings(option)[0])
+
+
+def _items_of(args: ModuleOptions, option: str) -> list[tuple[str, str]]:
+    """Return a pair (name of the option, value) for each item of a list, which may also be a text with commas."""
+    name = _spelling_in(args, option)
+    value = option.partition("=")[2] if args.get(name) is None else args[name]
+    text = ",".join(map(str, value)) if is_list(value) else str(value)
+    return [(name, item.strip()) for item in text.split(",") if item.strip()]
+
+
+def _synonyms_of(args: ModuleOptions, option: str, values: Sequence[Any]) -> list[tuple[str, Any]]:
+    """Return a pair (name of the option, value) for each value that means the same as the one in `args`."""
+    name = _spelling_in(args, option)
+    return [(name, value) for value in (values if has_any_value(args, {option: values}) else [args.get(name)])]
+
+
 def _normalize(value: Any) -> str:
     text = str.__str__(str(value))
     return {"True": "true", "yes": "true", "False": "false", "no": "false"}.get(text, text)
@@ -320,12 +376,13 @@ def _are_patterns(value: Any) -> bool:
 _SHAPES: dict[str, tuple[Callable[[Any], bool], str]] = {
     "kind": (is_name, "a name made of letters, digits and underscores"),
     **dict.fromkeys(
-        ("identity", "endpoint", "attributes", "link", "whole_file"),
+        ("identity", "lists", "endpoint", "place", "harmless", "attributes", "link", "whole_file"),
         (_are_options, "a list of options, such as [name]"),
     ),
     **dict.fromkeys(("each", "file"), (_is_option, "the name of one option")),
     **dict.fromkeys(
-        ("absent", "actions"), (_are_values, "a mapping of options to lists of values, such as {state: [absent]}")
+        ("absent", "actions", "synonyms"),
+        (_are_values, "a mapping of options to lists of values, such as {state: [absent]}"),
     ),
     "needs": (_are_needs, "a mapping of resource kinds to options, such as {postgresql_role: owner}"),
     "created": (_are_patterns, "a mapping of result keys to regular expressions, such as {msg: added}"),

@@ -24,7 +24,10 @@ and only the host decodes it again. The keys are:
 - `loss`: what a change has destroyed for good.
 - `moved`: whether a user's files went along to the new home.
 - `hooks`: the digests of the git hooks that a checkout had when it was cloned, separated by spaces.
-- `place`: a digest of the account and region in which a cloud resource was made. The controller sets it.
+- `links`: the names of a systemd unit, and the links to it before it was enabled or disabled, packed.
+- `admits_login`: set if a firewall rule is the last one that lets pyplay's SSH connection in.
+- `place`: a digest of where a resource was made, such as a cloud's account and region, or a server's socket. The
+  controller sets it.
 - `users`: the users other than root whose reports went into the entry (`Claim.limited_user`). A host cannot set
   this key, or the next two.
 - `first_user`: the one among them who reported that pyplay created the resource, or first changed it.
@@ -74,6 +77,8 @@ _MAX_LENGTHS = {
     "unavailable": 0,
     "loss": 200,
     "moved": 0,
+    "links": 65_536,
+    "admits_login": 0,
 }
 _ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password")
 _MAX_EDITS_LENGTH = 1_500_000

@@ -1,5 +1,6 @@
 # What much-used modules of collections manage. docs/reference/resources.md explains the keys.
-# Options that may hold a secret are never listed as attributes.
+# Options that may hold a secret are never listed as attributes. An entry whose module removes a resource by its name
+# lists the `harmless` options; one item of that list may have several names, so that entries can share it.
 pyplay_resources:
   amazon.aws.ec2_instance:
     kind: aws_instance
@@ -109,6 +110,7 @@ pyplay_resources:
   community.general.apache2_module:
     kind: apache2_module
     identity: [name]
+    harmless: [identifier, force, ignore_configcheck, warn_mpm_absent]
     created: {changed: "true"}
     undo: {remove: {state: absent}}
   community.general.apk: {kind: apk_package, each: name, absent: {state: [absent, removed]}}
@@ -121,6 +123,7 @@ pyplay_resources:
   community.general.git_config:
     kind: git_setting
     identity: [scope=system, repo|file, name]
+    harmless: [value, add_mode, list_all]
     created: {diff: '"before": "\\n"'}
     undo:
       remove: {state: absent}
@@ -135,11 +138,19 @@ pyplay_resources:
     kind: htpasswd_user
     file: path|dest|destfile
     identity: [name|username]
+    harmless:
+      - &file_options mode|owner|group|seuser|serole|setype|selevel|attributes|attr|unsafe_writes
+      - password|hash_scheme|crypt_scheme|create
     undo: {remove: {state: absent}, options: [path, dest, destfile, name, username], if_unchanged: true}
   community.general.ini_file:
     kind: ini_option
     file: path|dest
     identity: [section, option]
+    place: [section_has_values]  # chooses among the sections of one name
+    harmless: [
+      *file_options, value, backup, exclusive, no_extra_spaces, ignore_spaces, create, allow_no_value,
+      modify_inactive_option, follow,
+    ]
     created: {msg: option added}
     undo:
       remove: {state: absent}
@@ -147,7 +158,12 @@ pyplay_resources:
       if_unchanged: true
       # Without `option`, the whole section would be removed. In the other cases, some values may not be pyplay's.
       unless: {option: [""], value: [""], exclusive: [false], allow_no_value: [true]}
-  community.general.locale_gen: {kind: locale, each: name, created: {changed: "true"}, undo: {remove: {state: absent}}}
+  community.general.locale_gen:
+    kind: locale
+    each: name
+    harmless: []
+    created: {changed: "true"}
+    undo: {remove: {state: absent}}
   community.general.lvg: {kind: volume_group, identity: [vg], attributes: [pvs]}
   community.general.lvol: {kind: logical_volume, identity: [vg, lv|thinpool, snapshot], attributes: [size]}
   community.general.modprobe: {kind: kernel_module, identity: [name], attributes: [params, persistent]}
@@ -171,6 +187,8 @@ pyplay_resources:
     identity: [sudoers_path=/etc/sudoers.d, name]
     attributes: [user, group, commands]
     whole_file: [sudoers_path=/etc/sudoers.d, name]
+    harmless: [host, runas, nopassword, noexec, setenv, defaults, validation]
+    undo: {remove: {state: absent}, if_unchanged: true}
   community.general.timezone: {kind: timezone, attributes: [name, hwclock|rtc]}
   community.general.ufw:
     kind: ufw_rule
@@ -189,6 +207,14 @@ pyplay_resources:
       - route
     absent: {delete: [true]}
     actions: {rule: [""]}
+    synonyms: {direction: ["", in], proto|protocol: ["", any], route: ["", false], to_port|port: [22, ssh]}
+    harmless: [log, comment, insert, insert_relative_to, state, default|policy, logging]
+    undo:
+      remove: {delete: true}
+      options: [
+        rule, to_port, port, proto, protocol, name, app, from_ip, from, src, from_port, to_ip, dest, to, direction,
+        interface, if, interface_in, if_in, interface_out, if_out, route, log, comment,
+      ]
   community.general.zypper:
     kind: zypper_package
     each: name|pkg
@@ -228,6 +254,12 @@ pyplay_resources:
     identity: [name|db]
     endpoint: &postgresql [login_host|host, login_port|port=5432]
     replicated: true
+    place: &postgresql_place [login_unix_socket|unix_socket, connect_params, PGHOST, PGSERVICE]
+    harmless:
+      - &postgresql_login login_user|login|login_password|session_role|trust_input
+      - &postgresql_tls ssl_mode|ca_cert|ssl_rootcert|ssl_cert|ssl_key
+      - template|lc_collate|lc_ctype|icu_locale|locale_provider|conn_limit|tablespace|comment
+      - maintenance_db|force|target|target_opts|dump_extra_args
     attributes: [owner, encoding]
     needs: {postgresql_role: owner}
     actions: {state: [dump, rename, restore]}
@@ -238,6 +270,8 @@ pyplay_resources:
     identity: [login_db|db, name|ext]
     endpoint: *postgresql
     replicated: true
+    place: *postgresql_place
+    harmless: [*postgresql_login, *postgresql_tls, schema, cascade, comment]
     attributes: [version]
     created: {queries: '^\["CREATE EXTENSION'}
     undo: {remove: {state: absent, cascade: false}, data: true}
@@ -245,9 +279,14 @@ pyplay_resources:
     kind: postgresql_access_rule
     file: dest
     identity: [contype, databases=all, users=all, address|source|src=samehost, netmask]
+    lists: [databases=all, users=all]
+    harmless: [
+      *file_options, options, comment, backup, backup_file, create, overwrite, keep_comments_at_rules, sort_rules,
+      rules_behavior,
+    ]
     attributes: [method]
     actions: {contype: [""]}
-    created: {msgs: '^\["Adding rule'}
+    created: {msgs: '"Adding rule \w+\\t{databases}\\t{users}\\t'}
     undo: {remove: {state: absent, backup: false}, if_unchanged: true, unless: {overwrite: [true]}}
   community.postgresql.postgresql_privs:
     kind: postgresql_grant
@@ -261,6 +300,8 @@ pyplay_resources:
     identity: [login_db|db|database=postgres, name|schema]
     endpoint: *postgresql
     replicated: true
+    place: *postgresql_place
+    harmless: [*postgresql_login, *postgresql_tls, cascade_drop, comment]
     attributes: [owner]
     needs: {postgresql_role: owner, postgresql_database: login_db|db|database}
     created: {queries: '^\["CREATE SCHEMA'}
@@ -270,6 +311,12 @@ pyplay_resources:
     identity: [name|user]
     endpoint: *postgresql
     replicated: true
+    place: *postgresql_place
+    harmless: [
+      *postgresql_login, *postgresql_tls, login_db|db, password, encrypted, expires, no_password_changes, conn_limit,
+      comment, priv, fail_on_user|fail_on_role, configuration, reset_unspecified_configuration,
+      quote_configuration_values,
+    ]
     attributes: [role_attr_flags]
     created: {queries: '^\["CREATE USER'}
     undo: {remove: {state: absent}}
@@ -279,6 +326,13 @@ pyplay_resources:
     each: name|db
     endpoint: &mysql [login_host, login_port=3306]
     replicated: true
+    place: &mysql_place [login_unix_socket, config_file=~/.my.cnf, config_overrides_defaults=false]
+    harmless:
+      - &mysql_login login_user|login_password|connect_timeout|check_implicit_admin|sql_log_bin
+      - &mysql_tls ca_cert|ssl_ca|client_cert|ssl_cert|client_key|ssl_key|check_hostname
+      # These apply only to a dump or an import.
+      - target|single_transaction|quick|ignore_tables|hex_blob|force|master_data|skip_lock_tables|dump_extra_args
+      - use_shell|unsafe_login_password|restrict_config_file|chdir|pipefail
     attributes: [encoding, collation]
     actions: {state: [dump, import]}
     created: {changed: "true"}
@@ -288,8 +342,14 @@ pyplay_resources:
     identity: [name|user, host=localhost]
     endpoint: *mysql
     replicated: true
+    place: *mysql_place
+    harmless: [
+      *mysql_login, *mysql_tls, password, encrypted, update_password, plugin, plugin_hash_string, plugin_auth_string,
+      salt, password_expire, password_expire_interval, priv, append_privs, subtract_privs, column_case_sensitive,
+      tls_requires, resource_limits, attributes, locked, force_context, session_vars, host_all,
+    ]
     created: {msg: User added}
-    undo: {remove: {state: absent}}
+    undo: {remove: {state: absent, host_all: false}}
   community.mysql.mysql_variables: &mysql_variables
     kind: mysql_variable
     identity: [variable]

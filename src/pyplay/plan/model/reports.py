@@ -108,6 +108,7 @@ def action_report(stack: str, host: str, step: Step) -> Report:
         change=Change.NONE,
         after={"reported": step.irreversible, "restarts": restarts(args)},
         needs=tuple(ResourceId("path", path) for path in paths_named(args)),
+        writes=tuple(paths_in({"creates": (step.arguments or {}).get("creates")})),
     )
     task = replace(step, key="", route={})
     fields = {"secret": step.secret, "place": task_place(task) if step.private else ""}

@@ -14,8 +14,9 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.machines import bindings_of
+from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.selection import Entries
-from pyplay.ledger.user_directories import user_directories
+from pyplay.ledger.user_directories import left_homes, user_directories
 from pyplay.plan.model.reports import action_report, reports_of
 from pyplay.recording.worker.attachments import LedgerNotes
 from pyplay.recording.worker.known_claims import KnownClaims, entries_in
@@ -131,6 +132,12 @@ class LedgerView:
         if scope not in self._user_directories:
             self._user_directories[scope] = user_directories(entries_in(self.reads.view_for(scope), scope))
         return self._user_directories[scope]
+
+    def left_homes(self, scope: str) -> Mapping[str, str]:
+        """Return the homes that remain of the removed users in `scope`, also of those that this run has replaced."""
+        return (
+            left_homes([*entries_in(self.reads.view_for(scope), scope)]) | ObservedFiles(self.ledger, scope).left_homes
+        )
 
     def planned_binding(self, machine: str) -> str:
         """Return the binding for a planned call that the apply does not repeat.

@@ -6,6 +6,7 @@ import re
 from pyplay.remote.module_utils import phrases
 
 _UNITS = ("service", "socket", "device", "mount", "automount", "swap", "target", "path", "timer", "slice", "scope")
+LINKS = "/etc/systemd/system/"
 
 
 def parse_properties(text):
@@ -130,6 +131,17 @@ def is_enabled(systemd):
 
         return bool(glob.glob("/etc/rc?.d/S??" + name))
     return rc == 0 and state != "enabled-runtime"
+
+
+def links_to(units: list) -> dict:
+    """Return the target of each link that enables, renames or adds one of the system's `units`. A mask is none."""
+    paths = [os.path.join(top, name) for top, _, names in os.walk(LINKS) for name in names]
+    links = {path: os.readlink(path) for path in paths if os.path.islink(path)}
+    return {
+        path: target
+        for path, target in links.items()
+        if target != os.devnull and (os.path.basename(path) in units or os.path.basename(target) in units)
+    }
 
 
 def mask(systemd, wanted):

@@ -25,7 +25,7 @@ from pyplay.calls.protocol import IDS
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.location import project_directory
-from pyplay.ledger.model import SENT_FILES, Unreadable
+from pyplay.ledger.model import ENVIRONMENT, SENT_FILES, Unreadable
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId, text_digest
 from pyplay.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
@@ -34,9 +34,10 @@ from pyplay.removal.common.dispositions import lost_as_a_whole
 from pyplay.removal.common.rules import module_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
+    from pyplay.ledger.resources.declarations import Declaration
     from pyplay.tasks.actions.base import Remote
 
 MAX_REASON_LENGTH = 500
@@ -56,6 +57,32 @@ def failure(result: ResultView) -> RemovalAnswer:
 def with_loss(change: Resource, loss: str) -> Resource:
     """Return `change` with a note in its undo data of what it destroys for good, if anything."""
     return replace(change, kept={**change.kept, "loss": loss}) if loss else change
+
+
+def creating_call(
+    declaration: Declaration, removal: Removal, calls: Sequence[ModuleOptions], place: str | None
+) -> ModuleOptions | RemovalAnswer:
+    """Return the one of the recorded `calls` from which `removal` is made, narrowed to its resource, or why none is.
+
+    Calls that name the same resource may still lead to two servers, through two sockets. `place` says which of them has
+    created the resource. Without that record, the calls must agree.
+    """
+    places = [declaration.place_digest(call, call.get(ENVIRONMENT, {})) for call in calls]
+    is_located = not declaration.place or (place in places if place else len(set(places)) == 1)
+    call = calls[places.index(place) if place in places else 0]
+    identity = removal.key.identity
+    single_call = declaration.single_calls(call).get(identity.partition("#")[2] if declaration.file else identity)
+    reason = ""
+    if not is_located:
+        options = (option.partition("=")[0].partition("|")[0] for option in declaration.place)
+        reason = f"the task that created it may have had another value for one of {', '.join(options)}"
+    elif unknown := declaration.unknown_options(call):
+        reason = f"with the option {', '.join(unknown)}, the module may remove more than the task created"
+    elif single_call is None and declaration.lists:
+        reason = "it stands for several resources, and some may have existed before"
+    if reason and not (removal.force or removal.returns):
+        return RemovalAnswer(Status.LEFT, f"cannot be undone: {reason}", obstacle=Obstacle.CHANGED)
+    return single_call or call
 
 
 class ModuleUndo:
@@ -117,9 +144,23 @@ class ModuleUndo:
         self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
         if IDS in arguments:  # the call may have managed several resources
             self._args[IDS] = [removal.key.identity]
+        if removal.key.kind == "service":
+            self._name_unit(removal.key.identity.rpartition("/")[2])
         self._granted: set[str] | None = None  # for a user, the groups to leave
         if removal.key.kind == "user" and "groups" in self._undo_options:
             self._granted = _granted_groups(former, applied, altered)
+
+    def _name_unit(self, unit: str) -> None:
+        """Make the call name `unit` itself. The task may have used an alias, which disabling the unit has deleted."""
+        for option in self._args.keys() & {"name", "service", "unit"}:
+            if f"{self._args[option]}.service" != unit:
+                self._args[option] = unit
+
+    async def unreached(self, remote: Remote) -> list[str]:
+        """Read the resource again, and return the attributes that lack the value which the call was to give them."""
+        resources = (await self._call(remote, self._args)).resources
+        found = next((each.before for each in resources if each.id == self._removal.key.id), None) or {}
+        return [name for name, value in self._undo_options.items() if found.get(name, value) != value]
 
     def _known(self, former: Attributes) -> dict[str, Any]:
         """Return those of the `former` attributes whose values are known."""
@@ -296,6 +337,8 @@ class ModuleUndo:
         affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
         if target is None or affects_others:
             return RemovalAnswer(Status.LEFT, "the module would also change another resource")
+        if "admits_login" in target.kept and not removal.force:
+            return RemovalAnswer(Status.LEFT, "no other rule admits pyplay's SSH connection", obstacle=Obstacle.CHANGED)
         observed = target.before or {}
         former = removal.former or {}
         # An undo is to bring the resource back, but the host has one of that name which the call would alter.

@@ -58,7 +58,7 @@ async def with_lockouts(
             logins[route_key] = await _login_of(connect, removal.claim.route)
         login = logins[route_key]
         loses_login = bool(account) and account == login.user
-        loses_sudo = not account and _may_lose_sudo(login, outcome.diff or {})
+        loses_sudo = not account and _may_lose_sudo(login, outcome.diff or _rule_as_diff(removal))
         if loses_login or loses_sudo:
             risky[number] = removal
     removes_own_account = any(removal.key.kind == "user" and removal.former is None for removal in risky.values())
@@ -76,6 +76,13 @@ def may_grant_sudo(removal: Removal) -> bool:
     if removal.key.kind == "package":
         return removal.former is None and removal.key.identity in _SUDO_PACKAGES
     return removal.key.kind == "sudoers_rule" or bool(_SUDO_RULES.fullmatch(removal.key.id.file))
+
+
+def _rule_as_diff(removal: Removal) -> JsonObject:
+    """If `removal` is of a rule of the module `sudoers`, return a diff that shows whose rule goes."""
+    rule = (removal.entry.attributes or {}) if removal.key.kind == "sudoers_rule" else {}
+    grantee = rule.get("user") or f"%{rule.get('group')}"
+    return {"before": f"{grantee} ALL=", "after": ""} if rule else {}
 
 
 def _may_lose_sudo(login: _Login, diff: JsonObject) -> bool:

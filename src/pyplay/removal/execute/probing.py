@@ -5,11 +5,13 @@ The ledger can only propose a removal. The host knows whether the resource has b
 
 from __future__ import annotations
 
+from functools import cache, partial
 from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key
+from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
 from pyplay.removal.common.dispositions import waiting_for
@@ -30,6 +32,8 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
     outcomes: dict[Key, RemovalAnswer] = {}
     removals = [_keep_if_undecryptable(remover.ledger, removal) for removal in removals]
+    private = dict(_without_wider_modes(remover.ledger, removals))
+    removals = [private.get(removal.key, removal) for removal in removals]
 
     def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
         # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
@@ -45,10 +49,35 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     remover.call_machines(removals, on_outcomes, check=True, diff=diff)
     staying = _staying_dependents(remover.ledger, removals, outcomes)
     probed = [apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals]
+    probed = [_with_kept_mode(each) if each.key in private else each for each in probed]
     probed = _with_services(list(_keeping_working_links(probed, outcomes)), outcomes)
     probed = list(_with_held_up(probed))
     probed = list(_with_their_directories(probed))
     return tuple(_with_shown_diff(remover, removal) for removal in probed)
+
+
+def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[tuple[Key, Removal]]:
+    """Yield those of `removals` that would widen a path's mode to the one that a command gave it, without that change.
+
+    A command may generate a key that everyone can read, and a `file` task then protect it. The key outlives both.
+    """
+    observed = cache(partial(ObservedFiles, ledger))
+    for removal in removals:
+        former, applied = removal.former or {}, removal.entry.attributes or {}
+        if removal.key.kind != "path" or not (removal.changes and former.get("mode") and applied.get("mode")):
+            continue
+        mode = f"{int(former['mode'], 8) & int(applied['mode'], 8):04o}"
+        if mode != former["mode"] and removal.key.identity in observed(removal.key.scope).created:
+            # An undo may also restore a mode that a task of an earlier run has set.
+            original = ledger.find([removal.key]).get(removal.key, removal.entry).original or {}
+            if original.get("mode") == former["mode"]:
+                yield removal.key, replace(removal, former={**former, "mode": mode})
+
+
+def _with_kept_mode(removal: Removal) -> Removal:
+    if removal.gone or (removal.changes and not removal.reason):
+        return replace(removal, reason="a command created it, so its mode is not widened")
+    return removal
 
 
 def _with_services(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> list[Removal]:

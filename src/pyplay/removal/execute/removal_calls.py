@@ -18,17 +18,19 @@ import json
 from contextlib import suppress
 from functools import partial
 from itertools import chain, groupby, takewhile
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.base.source.shapes import is_list
 from pyplay.calls.examine import place_of
 from pyplay.calls.protocol import IDS
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
+from pyplay.ledger.observed_files import record_left_home
 from pyplay.ledger.resources.entries import BadResourceError
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
@@ -39,7 +41,7 @@ from pyplay.removal.common.needs import may_bring, users_of
 from pyplay.removal.common.order import Graph
 from pyplay.removal.common.rules import bare_name
 from pyplay.removal.common.undo_data import undo_data_of
-from pyplay.removal.execute.by_module import ModuleUndo, failure
+from pyplay.removal.execute.by_module import ModuleUndo, creating_call, failure
 from pyplay.removal.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.removal.execute.outcomes import UNREACHABLE, save_changes, transaction_of
 from pyplay.removal.execute.trust import safe_route, untrusted_creator
@@ -61,6 +63,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.tasks.actions.base import Remote
+    from pyplay.tasks.remote import TaskRemote
 
 
 _MAX_CALL_BYTES = 4_000_000  # the size at which a call of the undo module is split
@@ -275,9 +278,23 @@ class RemovalCall:
         arguments = self._arguments(removal)
         if arguments is None:
             return RemovalAnswer(Status.FAILED, "the task's arguments are encrypted with another key")
-        remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         undo_data = undo_data_of(self._ledger, removal)
+        module = removal.claim.module
+        declaration = (
+            cast("TaskRemote", connect(removal.claim.route)).declaration(module)
+            if traits_of(module).is_third_party
+            else None
+        )
+        if declaration and not declaration.by_id:
+            others = (claim for claim in removal.claims[1:] if claim.present and claim.module == module)
+            calls = [arguments, *filter(None, (self._ledger.arguments(claim.arguments) for claim in others))]
+            arguments = creating_call(declaration, removal, calls, undo_data.get(PLACE))
+            if isinstance(arguments, RemovalAnswer):
+                return arguments
+        remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         call = ModuleUndo(removal, arguments, undo_data, self._directories_to_check(removal))
+        if removal.key.kind == "service":
+            return await self._revert_service(remote, removal, call, undo_data.get("links"))
         if removal.returns:
             if refusal := await self._refusal_for_taken_id(remote, removal):
                 return refusal
@@ -305,6 +322,44 @@ class RemovalCall:
             return await self._with_remaining_home(remote, removal, call.resources, outcome)
         return await self._restore_apt_mark(remote, removal, outcome)
 
+    async def _revert_service(
+        self, remote: Remote, removal: Removal, call: ModuleUndo, links: str | None
+    ) -> RemovalAnswer:
+        """Make the `call` for a service, give its unit the saved `links` again, and read the result back.
+
+        systemctl would create only the links that the unit file lists, and deletes none if that file is gone.
+        """
+
+        async def set_links(scope: str) -> RemovalAnswer:
+            item = {"kind": "unit_links", "id": removal.key.identity, "links": links, "scope": scope}
+            [answer] = await self._remove_by_undo_module(remote, [item])
+            return answer
+
+        has_returned = False
+        if links:  # disabling a unit that `systemctl link` has added deletes the unit itself
+            definition = await set_links("definition")
+            has_returned = definition.status is Status.DONE
+            if not definition.is_complete or (has_returned and self._check):
+                return definition
+        if removal.returns:
+            outcome = await self._bring_back(remote, removal, call)
+        else:
+            outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
+        if not outcome.is_complete:
+            return outcome
+        is_changed = outcome.status is Status.DONE or has_returned
+        was_enabled = (removal.entry.attributes or {}).get("enabled") and not (removal.former or {}).get("enabled")
+        linking = outcome
+        if links or was_enabled:
+            linking = await set_links("all" if links and is_changed else "dangling")
+        if not linking.is_complete:
+            return linking
+        # A unit that did not exist before has no former value for `enabled`, and a static one cannot be disabled.
+        unreached = await call.unreached(remote) if is_changed and not self._check else []
+        if unreached := [name for name in unreached if removal.former or name == "state"]:
+            return RemovalAnswer(Status.FAILED, f"the module reported success, but `{unreached[0]}` is not restored")
+        return replace(outcome, status=Status.DONE) if is_changed or linking.status is Status.DONE else outcome
+
     async def _restore_apt_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
         """If `removal` has put back a package's version, put back its `apt-mark`, too. Return the outcome of both."""
         is_put_back = removal.key.kind == "package" and removal.former and outcome.is_complete and not self._check
@@ -321,6 +376,8 @@ class RemovalCall:
         user = next(each.before for each in changes if each.id == removal.key.id) or {}
         item = {"kind": "home", "id": removal.key.identity, "home": user.get("home", "")}
         [answer] = await self._remove_by_undo_module(remote, [item])
+        if answer.reason and not self._check:
+            record_left_home(self._ledger, removal.key.scope, item["home"], removal.key.identity)
         reason = answer.reason if answer.is_complete else "its home directory could not be checked"
         return replace(outcome, reason=reason, quote=answer.quote)
 

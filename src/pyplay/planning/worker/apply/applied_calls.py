@@ -120,8 +120,15 @@ class AppliedCalls:
             inventories=self._planned_directory_contents(approved)
             if approved is not None and approved.changed
             else None,
-            user_directories=None if brief else self._user_directories(call),
         )
+        ledger_view = self._recorder.ledger_view
+        if ledger_view is not None and not brief and traits_of(call.name).name == "user":
+            machine = self._recorder.machine()
+            terms = replace(
+                terms,
+                user_directories=ledger_view.user_directories(machine),
+                left_homes=ledger_view.left_homes(machine),
+            )
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
         if finding.contradicted and approved and self._is_done_by_other_host(approved, finding):
             self._checks.exemption.granted = True  # the plan is wrong about the task's handlers and variables, too
@@ -157,13 +164,6 @@ class AppliedCalls:
         """
         is_possible = self.step is not None and self.step.follows_other_hosts and not self._apply_options.strict
         return is_possible and planned.changed and not any(resource.changes for resource in finding.resources)
-
-    def _user_directories(self, call: RemoteCall) -> Mapping[str, str] | None:
-        """Return the recorded directories whose owners the host checks, if `call` manages a user."""
-        ledger_view = self._recorder.ledger_view
-        if ledger_view is None or traits_of(call.name).name != "user":
-            return None
-        return ledger_view.user_directories(self._recorder.machine())
 
     async def _refuse_unlisted_removal(self, call: RemoteCall) -> None:
         if (removals := self._checks.removals) is None:

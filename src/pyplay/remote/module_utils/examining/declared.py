@@ -10,7 +10,8 @@ import json
 import os
 import re
 
-from pyplay.remote.module_utils import edit_lock
+from pyplay.remote.module_utils import edit_lock, files
+from pyplay.remote.module_utils.examining import ufw
 from pyplay.remote.module_utils.resources import path
 from pyplay.remote.module_utils.resources.part import identity_of
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
@@ -28,7 +29,10 @@ class DeclaredResources:
 
     def __init__(self, terms, check):
         self.desired, self.paths = terms["wish"], Paths(terms["predicted"])
-        self.file = None
+        self.file = self.access_rules = None
+        whole_file = self.desired and self.desired["whole_file"]
+        self.is_new_file = bool(whole_file) and os.path.isabs(whole_file) and not os.path.lexists(whole_file)
+        self.ufw = ufw.Rules() if self.desired and self.desired["kind"] == "ufw_rule" else None
         if self.desired and self.desired["file"]:
             try:
                 real = self.paths.real(os.path.expandvars(self.desired["file"]), follow=not self.desired["link"])
@@ -38,6 +42,9 @@ class DeclaredResources:
             except (OSError, UnknownHomeError):  # the module reports the error
                 self.desired = None
             else:
+                self.is_new_file = self.file.before is None
+                if self.desired["kind"] == "postgresql_access_rule" and not check:
+                    self.access_rules = _count_rules(real)
                 self.file.reads += map(self.paths.real, self.desired["paths"])
 
     def entries(self, result, check):
@@ -65,29 +72,32 @@ class DeclaredResources:
     def _infer_entries(self, result, check):
         """Return an entry for each resource that the declaration names. If they are in a file, add an entry for it."""
         desired, file = self.desired, self.file
-        change = self._infer_change(result)
-        after = desired["attributes"] if desired["present"] else None
-        before = {"create": None, "none": after}.get(change, {})
-        common = {
-            "kind": desired["kind"],
-            "change": change,
-            "before": before,
-            "after": after,
-            "needs": desired["needs"],
-        }
-        if file is None:
-            return [dict(common, id=name, reads=_ANYTHING, opaque=True) for name in desired["names"]]
-        now = {} if check else file.observe() or {}
-        if after is not None and "content" in now:
-            common["after"] = dict(after, file_content=now["content"])
-        common.update(reads=file.reads, writes=file.writes)
-        if change != "none" and "content" in now and "content" in (file.before or ()):
-            common["edit"] = [file.before["content"], now["content"]]
-        file_entry = Target.read("path", file.identity, file.before).entry(file.before, check)
-        return [dict(common, id=identity_of(file.identity, name)) for name in desired["names"]] + [file_entry]
+        now = {} if check or file is None else file.observe() or {}
+        changes = [self._infer_change(name, result, check) for name in desired["names"]]
+        if self.access_rules is not None and _count_rules(file.identity) - self.access_rules < changes.count("create"):
+            # Releases of `postgresql_pg_hba` such as 3.9 say that they add a rule even if it exists.
+            changes = ["update" if change == "create" else change for change in changes]
+        entries = []
+        for name, change in zip(desired["names"], changes):
+            after = desired["attributes"] if desired["present"] else None
+            before = {"create": None, "none": after}.get(change, {})
+            entry = {"kind": desired["kind"], "id": name, "change": change, "before": before, "after": after}
+            entry.update(needs=desired["needs"], reads=_ANYTHING, opaque=file is None)
+            if file is not None:
+                entry.update(id=identity_of(file.identity, name), reads=file.reads, writes=file.writes)
+            if after is not None and "content" in now:
+                entry["after"] = dict(after, file_content=now["content"])
+            if change != "none" and "content" in now and "content" in (file.before or ()):
+                entry["edit"] = [file.before["content"], now["content"]]
+            if self.ufw and check and change == "remove" and self.ufw.ends_login(result):
+                entry["kept"] = {"admits_login": True}
+            entries.append(entry)
+        if file is not None:
+            entries.append(Target.read("path", file.identity, file.before).entry(file.before, check))
+        return entries
 
-    def _infer_change(self, result):
-        """Return the kind of change: `none`, `create`, `update` or `remove`.
+    def _infer_change(self, name, result, check):
+        """Return the change of the resource `name`: `none`, `create`, `update` or `remove`.
 
         pyplay may later remove a resource that it created, so `create` is returned only if the resource is certainly
         new.
@@ -97,11 +107,14 @@ class DeclaredResources:
             return "none"
         if not desired["present"]:
             return "remove"
-        creation_signs = [
-            re.search(pattern, json.dumps(result.get(key))) for key, pattern in desired["created"].items()
-        ]
-        new_file = self.file is not None and self.file.before is None
-        return "create" if new_file or (any(creation_signs) and len(desired["names"]) == 1) else "update"
+        signs = desired["created"].get(name, {})
+        is_new = self.is_new_file or any(re.search(signs[key], json.dumps(result.get(key))) for key in signs)
+        return "create" if is_new or (self.ufw and self.ufw.has_gained(result, check)) else "update"
+
+
+def _count_rules(file: str) -> int:
+    """Return the number of lines in `file` that are neither empty nor comments."""
+    return len(re.findall(rb"(?m)^[ \t]*[^#\s]", files.read_bytes(file))) if os.access(file, os.R_OK) else 0
 
 
 def _installed_locales() -> set:

@@ -109,6 +109,8 @@ class User(Survey):
         implied = []
         if user.before is None:
             user.unknown = ["uid"]
+            if args["uid"] is None and "left_homes" in self.module.terms and not self.module.check_mode:
+                args["uid"] = homes.safe_uid(args, self.module.terms["left_homes"])
             if args["home"] is None:
                 user.derived["home"] = _default_home(name)
             if args["group"] is None and observe_group(name, args["local"]) is None:

@@ -1,4 +1,4 @@
-"""Warnings about who owns which home, for a user that gets a UID.
+"""Choose a UID that owns no left home, and warn about who owns which home, for a user that gets a UID.
 
 A removed user's home keeps its numeric owner, and useradd hands that number out again. Only the owners of directories
 are read, and only in a bounded number of locations.
@@ -7,6 +7,7 @@ are read, and only in a bounded number of locations.
 import itertools
 import os
 import pwd
+import re
 import stat
 
 from pyplay.remote.module_utils import files
@@ -18,6 +19,37 @@ if TYPE_CHECKING:
 _USUAL_PARENTS = ("/home", "/opt", "/srv", "/var/lib", "/var/www")
 _MAX_ENTRIES = 10000  # that are read in one parent directory
 _MAX_SHOWN = 5
+
+
+def safe_uid(args: dict, left_homes: "dict[str, str]") -> "int | None":
+    """Return the UID for the new user of `args`, or None if the host's own choice cannot be that of a left home.
+
+    It is the next one in useradd's order that owns no such home. A user who returns gets the UID of the own home.
+    """
+    try:
+        text = files.read_bytes("/etc/login.defs").decode("utf-8", "replace")
+    except OSError:
+        text = ""
+    limits = {"UID_MIN": 1000, "UID_MAX": 60000, "SYS_UID_MIN": 101}  # Source: login.defs(5).
+    limits.update((name, int(value)) for name, value in re.findall(r"(?m)^\s*(\w*UID_M..)\s+(\d+)", text))
+    limits.update((name.upper(), args[name]) for name in ("uid_min", "uid_max") if args[name] is not None)
+    if args["system"]:
+        order = range(limits.get("SYS_UID_MAX", limits["UID_MIN"] - 1), limits["SYS_UID_MIN"] - 1, -1)
+    else:
+        order = range(limits["UID_MIN"], limits["UID_MAX"] + 1)
+    owners = [(_owner(os.path.realpath(home)), name) for home, name in sorted(left_homes.items())]
+    reserved = [(uid, name) for uid, name in owners if uid is not None and uid in order and _is_free(uid)]
+    if not reserved:
+        return None
+    foreign = {uid for uid, name in reserved if name != args["name"]}
+    own = [uid for uid, _ in reserved if uid not in foreign]
+    after_last = max([order.index(user.pw_uid) + 1 for user in pwd.getpwall() if user.pw_uid in order], default=0)
+    candidates = itertools.chain(own, order[after_last:], order)
+    return next((uid for uid in candidates if uid not in foreign and _is_free(uid)), None)
+
+
+def _is_free(uid: int) -> bool:
+    return files.user_name(uid) == str(uid)
 
 
 def inherited_directories(name: str, uid: int, homes: "list[str]", recorded: "dict[str, str]") -> str:

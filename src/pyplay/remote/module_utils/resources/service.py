@@ -6,7 +6,7 @@ scope `user`, and with `global/` for the scope `global`.
 
 import os
 
-from pyplay.remote.module_utils import files, systemd
+from pyplay.remote.module_utils import files, json_text, systemd
 from pyplay.remote.module_utils.module import LACKS, ModuleFailed
 from pyplay.remote.module_utils.resources.survey import Survey, UnobservableError, with_values
 from pyplay.remote.module_utils.resources.target import Target
@@ -64,6 +64,18 @@ class Service(Survey):
     def observer(cls, module):
         """Read a unit by its name."""
         return lambda identity: observe(module, identity)
+
+    def state_to_save(self, target: Target) -> dict:
+        """If a system unit is enabled or disabled, return its name, those of its `Also=`, and the links to them."""
+        from pyplay.remote.module_utils.undo.packing import encode, pack  # noqa: PLC0415  # only for a change
+
+        enabled = (target.wanted or {}).get("enabled")
+        if enabled in (None, (target.before or {}).get("enabled")) or "/" in target.identity or not _has_systemd():
+            return {}
+        _, text, _ = self.module.run_command(["systemctl", "cat", "--", target.identity])
+        also = [line.partition("=")[2] for line in text.splitlines() if line.startswith("Also=")]
+        units = [target.identity, *" ".join(also).split()]
+        return {"links": pack(encode(json_text.write([units, systemd.links_to(units)], str)))}
 
     def service(self, wanted):
         """Return the target for the service, using systemd or the init script as the module will."""

@@ -15,6 +15,7 @@ from pyplay.remote.module_utils.undo.packing import unpack
 from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_metadata
 
 _ATTRIBUTES = ("owner", "group", "mode")
+_TABLES = (".db", ".lmdb", ".cdb")  # what postmap, makemap and the like compile a file into
 
 
 def undo(context, item):
@@ -29,6 +30,9 @@ def undo(context, item):
     with OpenPath(context, item["id"]) as target:
         snapshot = Snapshot(target, _observe(target)) if context.check and target.file_stat is not None else None
         outcome = _remove(target, item) if item["former"] is None else _restore_all(target, item)
+        if item.get("has_handlers") and item["former"] is None and outcome == DONE:
+            tables = [target.path + suffix for suffix in _TABLES if os.path.isfile(target.path + suffix)]
+            context.reports.setdefault(item["id"], {})["tables"] = tables
         if snapshot is not None:
             snapshot.report(item)
             running = units.running(context.module, [target.path]) if item["former"] is None else []

@@ -10,6 +10,7 @@ The argument `items` lists the resources. Each item has these keys:
 - `creator`: if set, a path is removed only if it belongs to this user, who reported that pyplay created it.
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
+- `has_handlers`: whether its task notifies handlers, which may have compiled a file into a table beside it.
 - `force`: whether it is removed even if it has changed.
 - `returns`: whether it comes back after a removal.
 - `options`: for a package, the options of its task that configure dnf.
@@ -29,7 +30,7 @@ from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.readability import barrier_of
 from pyplay.remote.module_utils.resources import part, sysctl
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
-from pyplay.remote.module_utils.undo import account_checks, checkouts, groups, packages, parts, paths, users
+from pyplay.remote.module_utils.undo import account_checks, checkouts, groups, packages, parts, paths, units, users
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
 OPTIONS = {
@@ -46,7 +47,11 @@ OPTIONS = {
 
 _UNDOERS = {kind: parts for kind in SURVEYS if hasattr(survey_of(kind), "select")}
 _UNDOERS.update(path=paths, checkout=checkouts, group=groups, user=users)
-_CHECKS = {"home": account_checks.report_home, "account_id": account_checks.check_id_is_free}
+_CHECKS = {
+    "home": account_checks.report_home,
+    "account_id": account_checks.check_id_is_free,
+    "unit_links": units.set_links,
+}
 _MAX_SIZE = 8000000  # characters of diffs or undo data in one answer
 _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/")
 

@@ -1,8 +1,11 @@
-"""Check whether a removal would delete the unit file of a service that a task still manages."""
+"""Restore the links to a unit, and check whether a removal would delete the unit file of a managed service."""
 
+import json
 import os
 
-from pyplay.remote.module_utils.undo.context import LeftInPlace
+from pyplay.remote.module_utils import systemd
+from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
+from pyplay.remote.module_utils.undo.packing import decode, unpack
 
 _FOLDERS = (
     "/etc/systemd/system/",
@@ -37,6 +40,32 @@ def running(module: object, paths: list) -> list:
     if not names or not os.path.isdir("/run/systemd/system"):
         return []
     return [name for name in names if module.run_command(["systemctl", "is-active", "--quiet", "--", name])[0] == 0]
+
+
+def set_links(context: object, item: dict) -> str:
+    """Give the unit `item["id"]` the `links` that it had. Return DONE or GONE.
+
+    The `scope` is `all`, `definition` for only the link that is its unit file, or `dangling` to delete only the new
+    links that lead nowhere.
+    """
+    unit, scope = item["id"], item["scope"]
+    units, former = json.loads(decode(unpack(item["links"]))) if item["links"] else ([unit], {})
+    now = systemd.links_to(units)
+    surplus = [path for path in now if path not in former and scope != "definition"]
+    surplus = [path for path in surplus if scope == "all" or not os.path.exists(path)]
+    missing = [path for path in former if scope == "all" or (scope == "definition" and path == systemd.LINKS + unit)]
+    missing = [path for path in missing if not os.path.lexists(path)]
+    if not (surplus or missing):
+        return GONE
+    if not context.check:
+        for path in surplus:
+            os.unlink(path)
+        for path in missing:
+            os.makedirs(os.path.dirname(path), 0o755, exist_ok=True)
+            os.symlink(former[path], path)
+        if not systemd.is_offline():
+            context.module.run_command(["systemctl", "daemon-reload"])
+    return DONE
 
 
 def needed_by_service(item, paths):

@@ -1,0 +1,89 @@
+"""Name the files that the commands and handlers of removed tasks have created. No removal deletes them.
+
+Such a file may be a key, or a table that a handler has compiled from a file with passwords.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import cache, partial
+from typing import TYPE_CHECKING
+
+from pyplay.inspection.observed import observed_by_machine
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.ledger.model import Key
+from pyplay.ledger.observed_files import ObservedFiles
+from pyplay.plan.model.removals import Disposition
+from pyplay.removal.common.needs import needs_of
+from pyplay.removal.orphans.loaded_tasks import LoadedTasks
+from pyplay.report.shown import join_names
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.observed_files import ObservedFile
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.plan.model.removals import Removal
+    from pyplay.run.project import Project
+
+_MAX_LISTED = 20
+
+
+def remaining_files(
+    ledger: Ledger,
+    stack: str,
+    hosts: Collection[str],
+    removals: Sequence[Removal],
+    is_removed: Callable[[ObservedFile], bool],
+) -> list[tuple[str, ObservedFile]]:
+    """Return the machine and the file, for each file that remains of a removed task or of its handler.
+
+    `is_removed` says whether the task of a file is removed. A handler also counts if only `removals` notify it.
+    """
+    ending = [removal for removal in removals if removal.stops_managing]
+    ending_keys = {removal.key for removal in ending}
+    deleted = {removal.key for removal in ending if removal.disposition is Disposition.REMOVE}
+    found: list[tuple[str, ObservedFile]] = []
+    for machine, files in observed_by_machine(ledger, stack, hosts).items():
+        created = ObservedFiles(ledger, machine).created
+        staying = {
+            key: entry for key, entry in ledger.entries(machine).items() if entry.claims and key not in ending_keys
+        }
+        handlers = {
+            name for each in ending if each.key.scope == machine for claim in each.claims for name in claim.notify
+        }
+        handlers -= {name for entry in staying.values() for claim in entry.claims for name in claim.notify}
+        for file in files:
+            key = Key(machine, "path", file.path)
+            if file.path not in created or file.state is None or key in staying:
+                continue
+            goes = any(Key(machine, *path) in deleted for path in (key.id, *needs_of(key.id, ())))
+            if not goes and (is_removed(file) or handlers & {file.task, file.task.rpartition(" : ")[2]}):
+                found.append((machine, file))
+    return found
+
+
+def removed_from(project: Project, plays_by_host: Mapping[str, Sequence[str]]) -> Callable[[ObservedFile], bool]:
+    """Return a function that says whether the plays of a file's host no longer have the task of that file."""
+    loaded = cache(partial(LoadedTasks, project))
+
+    def is_removed(file: ObservedFile) -> bool:
+        if not any(Address(file.address).is_inside(play) for play in plays_by_host[file.host]):
+            return True
+        include = loaded().include_of(file.address)
+        is_skipped = include and not any(task.address.startswith(include.content) for task in loaded().tasks)
+        return not is_skipped and stable_address(file.address) not in loaded().addresses
+
+    return is_removed
+
+
+def notes_on(files: Sequence[tuple[str, ObservedFile]]) -> Iterator[str]:
+    """Yield one line for each task of `files`, and for all machines on which it has left the same ones."""
+    paths: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+    for machine, file in files:
+        paths[file.task, machine].append("(a secret name)" if file.is_hidden else file.path)
+    machines: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+    for (task, machine), names in paths.items():
+        machines[task, join_names(sorted(names), _MAX_LISTED)].append(machine)
+    for (task, names), group in machines.items():
+        yield f"Not removed from {join_names(sorted(group))}: what the task '{task}' created: {names}."
