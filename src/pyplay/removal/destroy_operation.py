@@ -41,6 +41,7 @@ from pyplay.removal.execute.actions import with_actions
 from pyplay.removal.execute.notifying import RemovalHandlers, naming_handlers, unless_warned, with_all_handlers
 from pyplay.removal.execute.probing import probe
 from pyplay.removal.execute.remover import FAILED, Remover
+from pyplay.removal.remaining_files import notes_on, remaining_files
 from pyplay.removal.shared_steps import (
     conclude,
     confirm,
@@ -160,7 +161,9 @@ class Destroying:
             for scope in ledger.scopes(stack)
         )
         left = sum(count_left(entries, stack) for entries in unlisted)
+        hosts = {removal.claim.host for removal in removals}
         notes = (
+            *notes_on(remaining_files(ledger, stack, hosts, removals, lambda _: not self._request.only)),
             *self.remover.notes(),
             *self._stack_notes(),
             *batch_notes(self._batches(removals), "destroy"),

@@ -28,6 +28,7 @@ from pyplay.removal.execute.notifying import with_handlers
 from pyplay.removal.execute.probing import probe
 from pyplay.removal.execute.remover import Remover
 from pyplay.removal.orphans.search import search_ledger
+from pyplay.removal.remaining_files import notes_on, remaining_files, removed_from
 from pyplay.removal.rolling_prune import rolling_notes, with_rolling_plays
 
 if TYPE_CHECKING:
@@ -74,6 +75,11 @@ def with_removals(
     removals = with_handlers(project, plays_by_host, plan.orphans.removals)
     if orphans.prunes:
         removals = with_rolling_plays(remover, plan, trace, removals)
+        files = remaining_files(ledger, basis.stack, plays_by_host, removals, removed_from(project, plays_by_host))
+        paths = tuple((machine, file.path) for machine, file in files)
+        plan = replace(
+            plan, orphans=replace(plan.orphans, notes=(*plan.orphans.notes, *notes_on(files)), remaining_files=paths)
+        )
     notes = (*plan.orphans.notes, *rolling_notes(removals))
     return replace(plan, orphans=replace(plan.orphans, removals=(*removals, *kept_for_doubt), notes=notes))
 

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.calls.direct_calls import OpenPlay
+from pyplay.inspection.observed import forget_files
 from pyplay.ledger.runs import amend, read_run
 from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_machine, by_scope
 from pyplay.recording.controller.last_declared import LastWanted
@@ -85,6 +86,8 @@ def prune(
         code = tasks.code
     else:
         code = _prune_after_plays(remover, playbooks, recording, orphans, tasks)
+    if not (code or remover.code):
+        forget_files(remover.ledger, set(orphans.remaining_files))
     if remover.done or remover.has_run:
         remover.print_line(f"Pruned: {remover.totals}.")
     if remover.done and not (remover.guard and remover.guard.locked_out):

@@ -250,6 +250,8 @@ class Orphans:
 
     `destroy_command` and `forget_command` begin the command lines that are suggested for the resources that remain.
     With `defers_handlers`, the handlers only become pending.
+
+    `remaining_files` has the machine and path of each file that a removed task has created. A prune names it once.
     """
 
     removals: tuple[Removal, ...] = ()
@@ -259,6 +261,7 @@ class Orphans:
     destroy_command: str = ""
     forget_command: str = ""
     defers_handlers: bool = False
+    remaining_files: tuple[tuple[str, str], ...] = ()
 
     @property
     def has_work(self) -> bool:

@@ -285,6 +285,8 @@ class _ScopeDecider:
         if removal.disposition is Disposition.REMOVE and may_provide_service:
             is_dependency = kind == "package" and any(claim.along for claim in removal.claims)
             removal = replace(removal, preserved=self._services_and_packages if is_dependency else self._services)
+        if kind == "sudoers_rule" and any(file.identity in self._wanted.whole for file in removal.entry.needs):
+            return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
         if not kind_of(kind).is_part or not removal.changes:
             return removal
         file = _file_of(removal.key.id)

@@ -12,7 +12,6 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import POSIX_PREFIX, short_name
 from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.resources.declarations import has_any_value
@@ -69,7 +68,7 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, clai
     if declaration is not None:
         if declaration.kind != kind:
             return UndoRule()
-        return _declared_rule(declaration, entry, ledger.arguments(claim.arguments) or {})
+        return _declared_rule(declaration, ledger.arguments(claim.arguments) or {})
     table = _builtin_table(module)
     if table.get("resource", {}).get("kind") != kind:
         return UndoRule()
@@ -78,29 +77,9 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, clai
     return UndoRule(**table.get("undo", {}))
 
 
-def _declared_rule(declaration: Declaration, entry: LedgerEntry, arguments: ModuleOptions) -> UndoRule:
+def _declared_rule(declaration: Declaration, arguments: ModuleOptions) -> UndoRule:
     """Return the rule from a `resources.yml`, for a resource that a call with `arguments` has made."""
     rule = UndoRule(**to_stored(declaration.undo or {}))
     if has_any_value(arguments, rule.unless):  # the declaration says that such a call is not safe to revert
         return UndoRule()
-    if not declaration.each or isinstance(rule.remove, bool):
-        return rule
-    return replace(rule, remove={**rule.remove, **_option_for_one(declaration, entry.key.identity, arguments)})
-
-
-def _option_for_one(declaration: Declaration, identity: str, arguments: ModuleOptions) -> dict[str, Any]:
-    """Return the option that narrows a call for several resources to the one with `identity`, if there is one.
-
-    After a call with `name: [a, b]`, removing `a` needs `{name: a}`, or `b` would go, too. `declaration.each` names
-    the option that holds the list, in the form `OPTION|ALIAS=DEFAULT`.
-    """
-    spellings, _, _default = declaration.each.partition("=")
-    _file, _, name_in_file = identity.partition("#")  # a part of a file has the identity `FILE#NAME`
-    for option in arguments.keys() & spellings.split("|"):
-        value = arguments[option]
-        items = value if value.__class__ is list else str(value).split(",")
-        for item in items:
-            desired = declaration.desired_resources({**arguments, option: item})
-            if desired is not None and desired.names[0] in (identity, name_in_file):
-                return {option: item}
-    return {}
+    return rule
