@@ -4,8 +4,11 @@ The first change decides the ownership. If a task finds `/etc/motd` with the mod
 observed. If it has to change the mode, the file is adopted, and the old mode is saved for a removal to restore. If it
 has to create the file, the file is owned.
 
-Drift is kept out of the saved state and the undo data, so that no removal brings it back. The module also picks the
-claims that an undo needs, and has `ClaimIndex` for entries with very many claims.
+Drift is kept out of the saved state and the undo data, so that no prune or destroy brings it back. So is a value that a
+task has declared: if a file already matched its template, its old content is the playbook's own, such as a password
+that has been rotated since. Only an undo restores that, from the record of the change.
+
+The module also picks the claims that an undo needs, and has `ClaimIndex` for entries with very many claims.
 """
 
 from __future__ import annotations
@@ -39,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
 
 _MAX_SECRET_NAMES = 300
+_TEXT_DATA = ("content", "written", "edits")  # the undo data with which a file's text is restored
 MANY_CLAIMS = 16
 """An entry with more claims than this is worth an index."""
 
@@ -74,13 +78,16 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
     """
     resource = report.resource
     entry = entry or LedgerEntry(key=report.key, attributes=own_attributes(resource.before))
+    declared = _declared_attributes(entry, resource)
     if entry.ended:
         entry = _claimed_again(entry, own_attributes(resource.before))
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
         # The resource that pyplay created had disappeared, so someone else created the present one.
         entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
     if entry.ownership is Ownership.OBSERVED and resource.changes:
-        entry = _after_first_change(entry, report, run)
+        entry = _after_first_change(entry, report, run, declared)
+    if entry.ownership is Ownership.ADOPTED and declared:
+        entry = replace(entry, original=_without_declared(entry, resource, declared))
     has_new_files = resource.changes and kind_of(entry.key.kind).is_tree  # so its manifest is out of date
     return replace(
         entry,
@@ -99,10 +106,31 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
 
 def _claimed_again(entry: LedgerEntry, found: Attributes | None) -> LedgerEntry:
     """Return the entry of a left resource that a task manages again. One that has changed since starts afresh."""
-    recorded = entry.attributes or {}
-    if found is not None and all(recorded.get(name, value) == value for name, value in found.items()):
+    if _is_as_recorded(entry, found):
         return replace(entry, ended=())
     return LedgerEntry(key=entry.key, attributes=found, secret=entry.secret, version=entry.version, alias=entry.alias)
+
+
+def _is_as_recorded(entry: LedgerEntry, found: Attributes | None) -> bool:
+    recorded = entry.attributes or {}
+    return found is not None and all(recorded.get(name, value) == value for name, value in found.items())
+
+
+def _declared_attributes(entry: LedgerEntry, resource: Resource) -> set[str]:
+    """Return the attributes that tasks have managed before the change `resource`. Those of `entry` are their values."""
+    if not resource.changes or (entry.ended and not _is_as_recorded(entry, own_attributes(resource.before))):
+        return set()
+    watched = {name for claim in entry.last_claims if claim.present for name in claim.watched}
+    return watched.intersection(entry.attributes or ()) - {"type"}
+
+
+def _without_declared(entry: LedgerEntry, resource: Resource, declared: Collection[str]) -> Attributes | None:
+    """Return the original state of `entry`, in which each value that was the playbook's own follows the change."""
+    original, recorded, after = entry.original, entry.attributes or {}, resource.after or {}
+    if original is None:
+        return None
+    followed = {name: after[name] for name in declared if name in after and original.get(name) == recorded[name]}
+    return {**original, **followed}
 
 
 def _secret_names(entry: LedgerEntry, resource: Resource) -> tuple[str, ...]:
@@ -124,11 +152,11 @@ def _still_secret(entry: LedgerEntry) -> Collection[str]:
     return names.intersection(entry.secret)
 
 
-def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerEntry:
+def _after_first_change(entry: LedgerEntry, report: Report, run: str, declared: set[str]) -> LedgerEntry:
     """Return `entry` with its ownership and original state set, now that pyplay has changed the resource.
 
     Drift is never part of the original state, because reverting the change would bring it back. An update or
-    removal that only repairs drift leaves the resource observed.
+    removal that only repairs drift leaves the resource observed. So does one that only alters `declared` attributes.
     """
     resource = report.resource
     before = own_attributes(resource.before)
@@ -139,6 +167,9 @@ def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerE
     if resource.change is Change.CREATE and is_new:
         return replace(entry, ownership=Ownership.OWNED)
     original = _without_drift(entry, before, after or {}, report.claim.watched)
+    is_replaced = after is None or after.get("type") != (entry.attributes or {}).get("type")
+    if (is_replaced or before is None) and not declared.isdisjoint(("content", "target")):
+        return entry  # the whole file, link or line was the playbook's own
     if before is None or after is None:
         only_repairs = entry.attributes is None and before is not None
     else:
@@ -146,7 +177,8 @@ def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerE
         # An observed file has an original state if tasks have edited its lines. A template that wipes those lines only
         # returns to that state.
         earlier_states = (original or {}, entry.original or {})
-        only_repairs = bool(changed) and any(changed.items() <= state.items() for state in earlier_states)
+        undeclared = {name: value for name, value in changed.items() if name not in declared}
+        only_repairs = bool(changed) and any(undeclared.items() <= state.items() for state in earlier_states)
     if only_repairs:
         return entry
     return replace(entry, ownership=Ownership.ADOPTED, original=original)
@@ -177,7 +209,7 @@ def _without_drift(
 
 
 def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: JsonObject) -> dict[str, Any]:
-    """Return the undo data of a change to an adopted resource, without whatever would bring drift back.
+    """Return the undo data of a change to an adopted resource, without drift and the playbook's own earlier text.
 
     `previous` is the entry before the change, and `older` is its undo data.
     """
@@ -185,6 +217,9 @@ def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: Js
     recorded = previous.attributes
     if recorded is None:
         return kept
+    # Unless pyplay has overwritten other text before, the text that a task has declared is all that was there.
+    if "content" in _declared_attributes(previous, resource) and older.keys().isdisjoint(_TEXT_DATA):
+        kept = {name: value for name, value in kept.items() if name not in _TEXT_DATA}
     drifted = set(drifted_attributes(previous, own_attributes(resource.before)))
     if "live" in drifted:  # the running value of a kernel parameter
         kept["live"] = recorded["live"]
