@@ -221,13 +221,16 @@ class PlanCoverage:
         plays = self.plan.hosts.get(claim.host, HostPlan()).plays
         record = self.records.of(entry, claim)
         task_exists = address in self.loaded.addresses
+        is_in_play = any(Address(address).is_inside(play) for play in plays)
         if not task_exists and not doubt:
             doubt = self.tasks_with_doubts(record, claim.sources).missing_tasks or self._empty_role
+        elif not is_in_play and not doubt:
+            doubt = self.tasks_with_doubts(record, claim.sources).about_leaving
         return Evidence(
             doubt=doubt,
             task_exists=task_exists,
             has_record=record is not None,
-            is_in_play=any(Address(address).is_inside(play) for play in plays),
+            is_in_play=is_in_play,
             is_evaluated=address in evaluated or address in self._evaluated_once,
             has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a doubt
         )

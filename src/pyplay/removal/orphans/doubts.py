@@ -60,6 +60,7 @@ class Doubts:
         variables: The same for single variables, by name.
         play_hosts: Why the hosts of a play may be fewer than usual, apart from `--limit`.
         groups: Why the groups may lack hosts.
+        regrouping: The doubt of `--limit`, if a task might have changed the groups on a host that it leaves out.
         patterns: By play id, why its `hosts` may match fewer hosts than usual.
     """
 
@@ -71,6 +72,7 @@ class Doubts:
         self._limited_plays: dict[int, bool] = {}  # the results of `_is_limited`, by play id
         self.all_variables = missing_inputs.inventory
         self.groups = missing_inputs.inventory
+        self.regrouping = ""
         self.play_hosts = next(iter(trace.failures.values()), "")
         self.variables: dict[str, str] = {}
         self.patterns: dict[int, str] = {}
@@ -109,11 +111,12 @@ class Doubts:
         """Return why the variables `names` may list fewer hosts than usual."""
         if "hostvars" in names and (doubt := self._limit or self.play_hosts):
             return doubt
+        groups = self.groups or self.regrouping
         if names.isdisjoint(_PLAY_HOSTS):
-            return "" if names.isdisjoint(_GROUPS) else self.groups
+            return "" if names.isdisjoint(_GROUPS) else groups
         if self._limit and self._is_limited(play):
             return self._limit
-        return self.play_hosts or self.groups or self.patterns.get(play.id, "")
+        return self.play_hosts or groups or self.patterns.get(play.id, "")
 
     def _about_variable(self, read: Read, *, has_facts: bool) -> str:
         """Return the doubt about a magic variable or a fact. There is none here about any other variable."""

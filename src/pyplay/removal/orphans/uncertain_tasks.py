@@ -44,6 +44,7 @@ _UNFINISHED = {
 }
 _ONLY_IF_NOTIFIED = "the handler runs only when notified"
 _NOT_REACHED = "the task was not reached"
+_NOT_TARGETED = "the play does not target the host now, but may later, because {}"
 
 
 class TaskWithDoubt(NamedTuple):
@@ -120,8 +121,8 @@ class TasksWithDoubts:
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
         # The trace has a meta task only if that has ended a host, a role or a play.
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)
-        if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
-            doubts.groups = doubts.groups or limit
+        if limit:
+            self._doubt_groups_elsewhere()
         self._doubt_unevaluated_tasks()
         self._follow_run(project)
 
@@ -159,9 +160,26 @@ class TasksWithDoubts:
         if doubt:
             self._pass_on((task for task in self._loaded.tasks if task.play_id == play.id), doubt)
 
-    def _may_regroup_elsewhere(self, task: Task) -> bool:
-        """Whether `task` could have changed the groups on a host that `--limit` leaves out."""
-        return traits_of(task.resolved_action).regroups or (task.kind in INCLUDES and task not in self._evaluated)
+    def _doubt_groups_elsewhere(self) -> None:
+        """Doubt the groups if a task could have changed them on a host that `--limit` leaves out.
+
+        Only `add_host` can bring another host into a play. `group_by` moves the host that runs it, and an include that
+        cannot be read is no evidence of either.
+        """
+        doubts = self._doubts
+        for task in self._loaded.tasks:
+            is_unentered = task.kind in INCLUDES and task not in self._evaluated
+            for inner, is_unread in self._includes.with_included(task) if is_unentered else [(task, False)]:
+                traits = traits_of(inner.resolved_action)
+                if traits.name == "add_host":
+                    doubts.groups = doubts.groups or self._limit
+                elif traits.regroups or is_unread:
+                    doubts.regrouping = self._limit
+
+    @property
+    def about_leaving(self) -> str:
+        """Why a host that was in a play may be missing from it only in this plan, or ""."""
+        return _NOT_TARGETED.format(self._doubts.regrouping) if self._doubts.regrouping else ""
 
     def _add(self, evaluation: Evaluation) -> None:
         """Find the doubt of `evaluation`, and pass it on to what depends on the task."""
@@ -298,14 +316,15 @@ class TasksWithDoubts:
         for task in self._loaded.tasks:
             is_in_play = self._loader.plays[task.play_id].address in plays
             if task in self._loaded.handlers:
-                yield _Candidate(task, _ONLY_IF_NOTIFIED)
+                if is_in_play or self._doubts.patterns[task.play_id]:
+                    yield _Candidate(task, _ONLY_IF_NOTIFIED)
             elif task.address in evaluations or task.kind is TaskKind.META:
                 continue  # it was dealt with above, or manages nothing
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
                 yield _Candidate(task, self._doubt_of_run_once(task))
             elif not is_in_play:
                 if doubt := self._doubts.patterns[task.play_id]:
-                    yield _Candidate(task, f"the play does not target the host now, but may later, because {doubt}")
+                    yield _Candidate(task, _NOT_TARGETED.format(doubt))
             elif task.role is None or _role_use(task) not in role_uses:  # a role that is listed twice runs once
                 include = self._loaded.include_of(task.address)
                 # If the host has not entered its file, the task has a doubt only if the include itself has one.
