@@ -109,6 +109,7 @@ def test_the_summary_of_a_cause_says_what_happens_to_each_orphan(pyplay):
     apply(pyplay, "-ia,", "-e", json.dumps({"sites": ["new", "changed", "found"]}))
     plan = ("plan", "site.yml", "-clocal", "-ia,", "-e", json.dumps({"sites": []}))
     said = pyplay(*plan, "--prune").out
-    assert "\nOn localhost, 1 path to remove, 1 path to restore, 1 path to leave in place: no longer" in said
+    assert "\nOn localhost, 1 path to remove, 1 path to restore: no longer" in said
+    assert "/t/sites-found (task 'sites'). To remove: --prune-existing sites\n" in said
     said = pyplay(*plan).out
-    assert "\nOn localhost, 1 path may be removed, 1 path may be restored, 1 path to leave in place if you add" in said
+    assert "\nOn localhost, 1 path may be removed, 1 path may be restored if you add" in said

@@ -23,13 +23,13 @@ def follow(pyplay, said, hint, *more):
     return len(commands)
 
 
-def left_by_a_prune(pyplay):
+def left_by_a_prune(pyplay, *words):
     pyplay.write({"t/found": "x", "t/lines": "other\nfound\n"})
     play(pyplay, copy("found"), copy("edited"), DIRECTORY, LINE)
     apply(pyplay)
     pyplay.write({"t/edited": "by hand", "t/full/theirs": ""})
     play(pyplay)
-    return apply(pyplay, "--prune")
+    return apply(pyplay, "--prune", *words)
 
 
 def test_later_plans_count_them_until_they_are_removed(pyplay):
@@ -44,15 +44,17 @@ def test_later_plans_count_them_until_they_are_removed(pyplay):
         True,
         False,
     )
-    assert follow(pyplay, said, "remove", "--auto-approve") == 4
+    names = re.findall(r"To remove: --prune-existing (\w+)", said)
+    assert (follow(pyplay, said, "remove", "--auto-approve"), len(names)) == (2, 2)
+    apply(pyplay, *(f"--prune-existing={name}" for name in names))
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/[a-z]*")} == {"lines": "other\n"}
     assert pyplay("ledger", "list").out == ""
     assert pyplay("undo", "last", "--auto-approve").code == 0
-    assert pyplay("ledger", "list").out.startswith(f"observed  localhost:path:{pyplay.root}/t/found")
+    assert pyplay("ledger", "list").out.count("observed  localhost:") == 2
 
 
 def test_they_go_only_when_forced_and_can_be_forgotten(pyplay):
-    said = left_by_a_prune(pyplay)
+    said = left_by_a_prune(pyplay, "-v")
     for words in (["--with-data"], [f"--only=localhost:path:{pyplay.root}/t/found"]):
         assert pyplay("destroy", "site.yml", "--auto-approve", *words).code == 0
     assert pyplay("destroy", "site.yml", "--auto-approve", "--force").code == 5

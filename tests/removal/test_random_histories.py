@@ -2,6 +2,7 @@
 
 Any one source that an apply has read may be withheld from a prune. Older checkouts prune, and saved plans come late.
 A playbook has one or two plays, which may have `serial`. A regular run may have built the hosts.
+A prune may name a task with `--prune-existing`, and must then remove that task's orphans and no others that existed.
 The model fails if something wanted is lost, and also if something that was dropped on purpose stays.
 """
 
@@ -48,6 +49,7 @@ class History(RuleBasedStateMachine):
     Attributes:
         written: The content that an apply has last given each resource that an apply has created.
         theirs: The resources that something else has created, before any apply knew of them.
+        allowed: The resources that the next command may remove, although they existed before.
         known: The resources that the ledger may know.
         claims: By stack, the resources that it certainly claims.
         possible_claims: The same for those that it may claim.
@@ -73,6 +75,7 @@ class History(RuleBasedStateMachine):
         )
         self.claims, self.possible_claims, self.last_run = defaultdict(set), defaultdict(set), {}
         self.read, self.dormant, self.in_git = defaultdict(set), {}, False
+        self.allowed = set()
 
     def teardown(self):
         self.closed.close()
@@ -133,7 +136,8 @@ class History(RuleBasedStateMachine):
         }
         assert done.code != 250, "a crash"
         for name in (name for name, (_, new) in changed.items() if new is None):
-            assert name not in self.theirs, f"{name} was removed, but pyplay has not made it"
+            assert name not in self.theirs - self.allowed, f"{name} was removed, but pyplay has not made it"
+            self.theirs.discard(name)
             assert self.written.pop(name, before[name]) == before[name], f"{name} was removed with someone's changes"
             for known in (self.known, *self.claims.values()):
                 known.discard(name)
@@ -224,6 +228,27 @@ class History(RuleBasedStateMachine):
     def prune(self, changes, stack):
         self.change(changes)
         self.applied(stack, "--prune", "--max-prune=0")
+
+    @rule(kind=st.sampled_from(("file", "listed", "lines")), place=NUMBERS, is_left=st.booleans(), undoes=st.booleans())
+    def prune_what_a_regular_run_has_made(self, kind, place, is_left, undoes):
+        stack, project = PLAYBOOKS[0], self.project
+        self.applied(stack, "--prune", "--max-prune=0")
+        others = project.wants(stack).keys()
+        self.plain_run([("add", KINDS.index(kind), place)], stack)
+        self.applied(stack)
+        made, task = project.wants(stack).keys() - others, project.tasks.pop()
+        is_certain = not project.dormant_tasks(stack)  # one of those may be the task under a new name
+        if is_left:
+            self.applied(stack, "--prune", "--max-prune=0")
+            assert made <= self.disk().keys()
+        self.allowed, before = made, self.disk()
+        self.applied(stack, f"--prune-existing={task.key} *", "--max-prune=0")
+        self.allowed = set()
+        assert not (is_certain and made & self.disk().keys())
+        if undoes and self.last_run and self.last_run.keys() <= made:
+            self.run(stack, "undo", "last", "--auto-approve")
+            assert self.disk() == before
+            self.theirs |= made
 
     @rule(changes=CHANGES, place=NUMBERS, beside=st.sampled_from(("content", "parameter", "play", "rename")))
     def rename_a_file_under_a_handler_that_refuses_two(self, changes, place, beside):

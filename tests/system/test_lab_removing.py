@@ -116,3 +116,78 @@ def test_a_pruned_virtual_host_is_no_longer_served(lab) -> None:
     lab.write("site.yml", SITES)
     assert served_after("shop,blog") == ["shop", "blog"]
     assert served_after("shop") == ["shop"]
+
+
+def test_existing_resources_go_by_name_but_not_those_of_packages(lab) -> None:
+    def pyplay(*words: str) -> str:
+        run = lab.pyplay(*words, "-i", lab.inventory(hosts="h3"), "--auto-approve")
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    def write_play(*tasks: dict) -> None:
+        named = [{"name": "Old", **task} for task in tasks]
+        lab.write("site.yml", json.dumps([{"hosts": "all", "become": True, "gather_facts": False, "tasks": named}]))
+
+    lab("reset", "h3")
+    lab.exec("h3", "apt-get -y install tree hello; for f in issue.net own; do printf x >/etc/$f; done", check=True)
+    issue = lab.exec("h3", "cat /etc/issue")
+    copies = ({"copy": {"dest": f"/etc/{name}", "content": "x"}} for name in ("issue", "issue.net", "own"))
+    write_play({"apt": {"name": ["tree", "hello"]}}, *copies)
+    pyplay("apply", "site.yml")
+    write_play()
+    said = pyplay("apply", "site.yml", "--prune-existing=Old", "--prune-existing=*:package:hello")
+    assert "it belongs to the package base-files" in said
+    state = "cat /etc/issue /etc/issue.net; ls /etc/own /usr/bin/hello /usr/bin/tree 2>/dev/null; true"
+    assert lab.exec("h3", state) == f"{issue}x/usr/bin/tree\n"
+    assert lab.pyplay("ledger", "own", "*:/etc/issue.net").code == 0
+    assert "it belongs to the package base-files" in pyplay("apply", "site.yml", "--prune")
+
+
+def test_a_host_that_has_left_the_inventory_is_reached_at_its_recorded_address(lab) -> None:
+    lab("reset", "h3")
+    lab.write(
+        "site.yml", "- {hosts: all, become: true, gather_facts: false, tasks: [copy: {dest: /etc/a, content: x}]}"
+    )
+    assert lab.pyplay("apply", "site.yml", "-i", lab.inventory(hosts="h3"), "--auto-approve").code == 0
+    run = lab.pyplay("destroy", "site.yml", "-i", "other,", "--only=h3:*", "--auto-approve")
+    assert (run.code, lab.exec("h3", "test -e /etc/a || echo gone")) == (0, "gone\n"), run.out + run.err
+
+
+MAILER = """set -e; mkdir -p /srv/repo/m/DEBIAN; cd /srv/repo
+printf 'Package: mailer\\nVersion: 1\\nArchitecture: all\\nMaintainer: m\\nDescription: m\\n' >m/DEBIAN/control
+printf '#!/bin/sh\\ntest -e /etc/table || echo default >/etc/table\\n' >m/DEBIAN/postinst; chmod 755 m/DEBIAN/postinst
+dpkg-deb -b m m.deb
+{ cat m/DEBIAN/control; echo Filename: ./m.deb; stat -c 'Size: %s' m.deb; echo SHA256: $(sha256sum <m.deb | cut -c-64); } >Packages
+echo 'deb [trusted=yes] file:/srv/repo ./' >/etc/apt/sources.list.d/m.list
+apt-get update; apt-get -y install mailer; printf ours >/etc/table"""
+
+
+def test_an_undo_restores_a_file_that_the_script_of_its_package_creates(lab) -> None:
+    lab("reset", "h3")
+    lab.exec("h3", MAILER, check=True)
+    tasks = "{apt: {name: mailer}}, {copy: {dest: /etc/table, content: ours}}"
+    lab.write("site.yml", f"- {{hosts: all, become: true, gather_facts: false, tasks: [{tasks}]}}")
+    destroy = "destroy", "site.yml", "--prune-existing=/etc/table", "--prune-existing=*:package:mailer"
+    for words, table in ((("apply", "site.yml"), "ours"), (destroy, ""), (("undo", "last"), "ours")):
+        run = lab.pyplay(*words, "-i", lab.inventory(hosts="h3"), "--auto-approve")
+        assert (run.code, lab.exec("h3", "cat /etc/table 2>/dev/null; true")) == (0, table), run.out + run.err
+
+
+def test_an_existing_user_goes_with_its_own_group_unless_a_file_needs_that(lab) -> None:
+    def pyplay(*words: str) -> str:
+        run = lab.pyplay(*words, "-i", lab.inventory(hosts="h3"), "--auto-approve")
+        assert run.code == 0, run.out + run.err
+        return lab.exec("h3", "grep -hE '^(ann|bob):' /etc/passwd /etc/group; true")
+
+    def write_play(tasks: str) -> None:
+        file = "{copy: {dest: /etc/shared, content: x, group: bob}}"
+        lab.write("site.yml", f"- {{hosts: all, become: true, gather_facts: false, tasks: [{file}, {tasks}]}}")
+
+    lab("reset", "h3")
+    lab.exec("h3", "useradd ann && useradd bob", check=True)
+    write_play("{name: Users, user: {name: '{{ item }}', create_home: false}, loop: [ann, bob]}")
+    before = sorted(pyplay("apply", "site.yml").splitlines())
+    write_play("")
+    for _ in range(2):  # after the undo, the ledger has the group
+        assert [line[:6] for line in pyplay("apply", "site.yml", "--prune-existing=Users").splitlines()] == ["bob:x:"]
+        assert sorted(pyplay("undo", "last").splitlines()) == before

@@ -178,6 +178,7 @@ class PlanOptions(PlaybookOptions, total=False):
     workspace: str
     no_refresh: bool
     prune: bool
+    prune_existing: Words
     max_prune: int
     with_data: bool
 

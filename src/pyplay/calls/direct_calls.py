@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
     from pyplay.executor.zygote import Zygote
+    from pyplay.language.inventory.model import Host
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
@@ -248,10 +249,15 @@ def _quiet_project(project: Project) -> tuple[Project, Console]:
     return direct_project, console
 
 
+def add_recorded_host(project: Project, ledger: Ledger, name: str) -> Host:
+    """Add a host to the inventory, with the connection variables that `ledger` has for it."""
+    return project.inventory.add_host(name, variables=as_options(_recorded_variables(ledger, name)))
+
+
 def _add_host(project: Project, ledger: Ledger, name: str) -> str:
     """Put a host into the group that is called, and return its name in the inventory."""
     if (host := project.inventory.get_host(name)) is None:
-        host = project.inventory.add_host(name, variables=as_options(_recorded_variables(ledger, name)))
+        host = add_recorded_host(project, ledger, name)
     if not host.implicit:
         project.inventory.join(_GROUP, (host.name,))
     return host.name

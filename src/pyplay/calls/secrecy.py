@@ -119,7 +119,8 @@ class Secrecy:
                 if not self._secrets.spans(found[0]):
                     spans.append(found.span())
         is_secret = bool(spans) or holds_secret(call.args, self._secrets)
-        if not (is_secret or changes_text):
+        has_line = any(resource.id.kind == "part" for resource in call.resources)  # its text is the task's own
+        if not (is_secret or changes_text or has_line):
             return []
         markers = [SECRET_TEXT if is_secret else PLAIN_TEXT]
         # Text without a known secret gets no layout. It may have been read from the file, with that file's secrets.

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.lockouts import guarding_logins
-from pyplay.commands.reverting import end_command, open_command
+from pyplay.commands.reverting import add_departed_hosts, end_command, open_command
 from pyplay.plan.model.basis import stale_reasons
 from pyplay.plan.model.steps import Basis, Plan
 from pyplay.recording.controller.opening import open_ledger, project_of, stack_of
@@ -34,6 +34,7 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
 def plan_destroy(project: Project, console: Console) -> Plan:
     """Return the plan of what `destroy` would do. No host is changed, and no lock is taken. Raises AuthorError."""
     with closing(open_ledger(project)) as ledger:
+        add_departed_hosts(project, ledger)
         project.check_limit()
         stack, owner = stack_of(project), project_of(project)
         with open_destroy(project, console, ledger, stack, owner, locks=False) as destroying:
@@ -56,6 +57,7 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis, 
     Raises StaleError, and changes nothing, unless a new plan would have the same removals.
     """
     with closing(open_ledger(project)) as ledger:
+        add_departed_hosts(project, ledger)
         refuse_stale(stale_reasons(plan, ledger, trusts_unchanged=False))
         with open_destroy(project, console, ledger, basis.stack, basis.project, locks=True) as destroying:
             destroying.check_plan(plan)

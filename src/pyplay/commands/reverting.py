@@ -6,10 +6,13 @@ from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.calls.direct_calls import add_recorded_host
 from pyplay.commands.drift import check_drift_again, read_after_removals
+from pyplay.language.inventory.patterns import split_pattern
 from pyplay.ledger.errors import LockedError
 from pyplay.plan.render.approval import check_can_ask
 from pyplay.recording.controller.opening import open_ledger
+from pyplay.recording.edit.editing import hosts_with_documents
 from pyplay.removal.api import DECLINED
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_quietly
@@ -34,12 +37,25 @@ def open_command(
     project, console = open_quietly(request, caller)
     with CommandRecording() as history, console.reporting(), closing(open_ledger(project)) as ledger:
         history.watch(project, console, command, (command, *arguments, *request.playbooks))
+        add_departed_hosts(project, ledger)
         project.check_limit()
         try:
             yield project, console, ledger, history
         except LockedError as error:
             notes = (f"with --limit, the {command} can continue on the hosts that are not locked",)
             raise LockedError([replace(each, notes=notes) for each in error.diagnostics]) from error
+
+
+def add_departed_hosts(project: Project, ledger: Ledger) -> None:
+    """Put the hosts that have left the inventory back into it, if `--limit` or `--only` spells out their names.
+
+    A pattern never does that, since a host of the ledger may belong to another inventory.
+    """
+    request, inventory = project.request, project.inventory
+    names = {*split_pattern(request.limit or ()), *(key.partition(":")[0] for key in request.only)}
+    if unknown := {name for name in names if name not in inventory.groups and inventory.get_host(name) is None}:
+        for name in sorted(unknown & hosts_with_documents(ledger, None)):
+            add_recorded_host(project, ledger, name)
 
 
 def end_command(history: CommandRecording, code: int) -> int:

@@ -118,7 +118,9 @@ def _is_as_recorded(entry: LedgerEntry, found: Attributes | None) -> bool:
 
 def _declared_attributes(entry: LedgerEntry, resource: Resource) -> set[str]:
     """Return the attributes that tasks have managed before the change `resource`. Those of `entry` are their values."""
-    if not resource.changes or (entry.ended and not _is_as_recorded(entry, own_attributes(resource.before))):
+    if not resource.changes or entry.accepted:  # the values of accepted drift, or of an import, are no task's
+        return set()
+    if entry.ended and not _is_as_recorded(entry, own_attributes(resource.before)):
         return set()
     watched = {name for claim in entry.last_claims if claim.present for name in claim.watched}
     return watched.intersection(entry.attributes or ()) - {"type"}

@@ -22,7 +22,7 @@ from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.fork_safety import cached_property
 from pyplay.calls.login_guard import WARN
 from pyplay.inspection.observed import forget_observed
-from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError, StaleError
 from pyplay.ledger.runs import read_runs
 from pyplay.ledger.store.trimming import trim
@@ -34,12 +34,13 @@ from pyplay.recording.controller.rollouts import latest_rollouts
 from pyplay.recording.worker.protection import RULE, check_removals, refuse
 from pyplay.removal.common.batches import Schedule, batch_notes, combined
 from pyplay.removal.common.dispositions import describe
+from pyplay.removal.common.existing import ExistingResources, check_names
 from pyplay.removal.common.retention import PlannedResources, decide
 from pyplay.removal.common.selection import Selection, count_left, left_note, reopened, with_commands
 from pyplay.removal.common.stack_notes import stack_notes
 from pyplay.removal.execute.actions import with_actions
 from pyplay.removal.execute.notifying import RemovalHandlers, naming_handlers, unless_warned, with_all_handlers
-from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.probing_existing import probe_orphans
 from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.shared_steps import (
     conclude,
@@ -78,7 +79,10 @@ def open_destroy(
     check_stack(project, ledger, stack, owner)
     settle_applies(project, ledger, stack, waits=locks)
     _check_was_applied(project, ledger, stack)
-    selection = Selection(ledger, stack, project.request.only)
+    request = project.request
+    check_names(request.prune_existing)
+    selection = Selection(ledger, stack, request.only)
+    existing = ExistingResources(ledger, request.prune_existing)
 
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` ends. Its `prevent_destroy` stays in force if the resource is `shared` with another stack."""
@@ -86,13 +90,20 @@ def open_destroy(
         return claim.stack == stack and selection.has(entry, claim) and remover.covers(claim) and not is_protected
 
     def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
-        return selection.has(entry, claim) if selection.named else remover.may_take_data(stack, entry, claim)
+        if selection.named:
+            return selection.has(entry, claim)
+        return (claim.stack == stack and existing.has(entry)) or remover.may_take_data(stack, entry, claim)
+
+    def as_asked(removal: Removal) -> Removal:
+        removal = existing.applied_to(selection.with_force(removal) if request.force_removal else removal)
+        if selection.named:  # the user has asked about this very resource, so it gets its own lines
+            return removal
+        return existing.advised(removal, next(iter(Address(removal.claim.address).roles), ""))
 
     def claims_in(scope: str) -> Iterator[Claim]:
         return (claim for entry in reopened(ledger.entries(scope).values(), is_asked_for) for claim in entry.claims)
 
     scopes = ledger.scopes(stack)
-    with_data, force = project.request.with_data, selection.named if project.request.force_removal else ()
     with lock_scopes(remover, scopes, claims_in, stack, "destroy", takes=locks and bool(scopes)) as covered:
         removals, errors = list[Removal](), list["Diagnostic"]()
         depends_on = edges_of(project) if scopes else []
@@ -106,25 +117,28 @@ def open_destroy(
                 ends,
                 PlannedResources(),
                 remover.rule,
-                with_data=with_data,
-                force=force,
+                with_data=request.with_data,
+                as_asked=as_asked,
                 depends_on=depends_on,
             )
             removals += map(_explain_absent_resource, decided)
             errors += check_removals(decided, entries, "destroy")
         refuse(errors)
-        yield Destroying(remover, stack, selection, removals)
+        yield Destroying(remover, stack, selection, removals, list(existing.notes(request.prune_existing)))
 
 
 class Destroying:
-    """The destroy of the `selection` of `stack`. The `decided` removals are not yet probed.
+    """The destroy of the `selection` of `stack`. The `decided` removals are not yet probed, and have `notes`.
 
     Attributes:
         removals: The probed removals, once `confirm` or `check_plan` has approved them.
         reverted_hosts: Their hosts, once they have been carried out without a failure.
     """
 
-    def __init__(self, remover: Remover, stack: str, selection: Selection, decided: Sequence[Removal]) -> None:
+    def __init__(
+        self, remover: Remover, stack: str, selection: Selection, decided: Sequence[Removal], notes: Sequence[str]
+    ) -> None:
+        self._notes = notes
         self.remover, self.stack, self._selection, self._decided = remover, stack, selection, decided
         self._request = remover.project.request
         self.removals: Sequence[Removal] = ()
@@ -143,7 +157,7 @@ class Destroying:
     def _probe(self, *, diff: bool = False) -> Sequence[Removal]:
         """Probe the removals. Keep what other hosts or other names of a machine still need."""
         remover = self.remover
-        return probe(
+        return probe_orphans(
             remover, remover.spare_replicated(remover.spare_shared(self._decided), lambda: self._schedule), diff=diff
         )
 
@@ -162,6 +176,7 @@ class Destroying:
         left = sum(count_left(entries, stack) for entries in unlisted)
         notes = (
             *self.remover.notes(),
+            *self._notes,
             *self._stack_notes(),
             *batch_notes(self._batches(removals), "destroy"),
             *left_note(left),

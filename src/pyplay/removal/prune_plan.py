@@ -22,10 +22,12 @@ from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.plan.model.steps import HostStatus
 from pyplay.recording.controller.last_declared import LastWanted
 from pyplay.recording.worker.protection import check_removals, refuse
+from pyplay.removal.common.existing import check_names
 from pyplay.removal.common.selection import suspects_note
 from pyplay.removal.execute.actions import with_actions
 from pyplay.removal.execute.notifying import with_handlers
 from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.probing_existing import probe_orphans
 from pyplay.removal.execute.remover import Remover
 from pyplay.removal.orphans.search import search_ledger
 from pyplay.removal.rolling_prune import rolling_notes, with_rolling_plays
@@ -56,6 +58,7 @@ def restricting_option(project: Project) -> str:
 def check_options(project: Project) -> None:
     """Raise OptionsError if `--prune` or its related options are used in a combination that cannot work."""
     args = project.request
+    check_names((*args.prune_existing, *project.settings.prune_existing))
     if args.prune and (option := restricting_option(project)):
         message = f"--prune cannot be used with {option}: finding orphans needs a plan of the whole playbook"
         raise OptionsError.of("prune-option", message, help=f"remove {option}; you can still select hosts with --limit")
@@ -113,7 +116,7 @@ def _probe_removals(
         return replace(orphans, removals=others), probed_replaced
     _check_prevent_destroy(remover.ledger, others)
     _check_max_prune(remover.project, others)
-    probed = probe(remover, [*replaced, *others], diff=True)
+    probed = probe_orphans(remover, [*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
         probed = tuple(
             removal if kind_of(removal.key.kind).is_part else removal.with_probe(diff=None) for removal in probed

@@ -76,7 +76,8 @@ def prune(
     pruned in the batches of rolling plays. Raises AuthorError.
     """
     # What is left after the removals in the batches of rolling plays.
-    orphans = replace(orphans, removals=tuple(each for each in orphans.removals if not remover.has_completed(each)))
+    due = (each for each in orphans.removals if not (remover.has_completed(each) or each.is_left_again))
+    orphans = replace(orphans, removals=tuple(due))
     if remover.code or (tasks.code and not tasks.failed_handlers):
         if orphans.has_work:
             cause = "not all tasks were applied" if tasks.code else "the prune of a batch failed"
@@ -304,8 +305,8 @@ def _first_wanted_again(
 
 def _has_changed(removal: Removal, current: LedgerEntry | None, run: str) -> bool:
     """Whether the ledger's `current` entry no longer justifies the planned `removal`."""
-    if current is None:
-        return True
+    if current is None:  # the ledger never had the group of a user who existed before
+        return not (removal.existing and removal.is_implied)
     if removal.revoked:  # a user who stays, and only leaves some groups
         return not is_still_revoked(removal, current, run)
     return (current.last_claims, current.ownership) != (removal.entry.claims, removal.entry.ownership)

@@ -79,6 +79,7 @@ class RunRequest:
     lock_timeout: float | None = None
     no_refresh: bool = False
     prune: bool = False
+    prune_existing: Sequence[str] = ()
     max_prune: int | None = None
     with_data: bool = False
     replace: Sequence[str] = ()
@@ -92,7 +93,10 @@ class RunRequest:
     @classmethod
     def of(cls, options: Mapping[str, Any]) -> RunRequest:
         """Return the request among the `options` of a command or a saved plan. None stands for the default."""
-        return cls(**{name: value for name, value in options.items() if name in REQUEST_FIELDS and value is not None})
+        fields = {name: value for name, value in options.items() if name in REQUEST_FIELDS and value is not None}
+        if fields.get("prune_existing"):
+            fields["prune"] = True
+        return cls(**fields)
 
     def options(self) -> dict[str, Any]:
         """Return the fields by name, as `of` reads them."""

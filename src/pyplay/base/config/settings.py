@@ -147,6 +147,9 @@ class Settings:
         (), "Callback plugins that may write files, run programs and connect while they set variables for a plan."
     )
     max_prune: int = own_setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
+    prune_existing: tuple[str, ...] = own_setting(
+        (), "Roles, tasks and resource keys whose orphans --prune removes even if they existed before the first apply."
+    )
     on_lockout: str | None = own_setting(
         None,
         "What follows if a changed host refuses a new login; if not set, ask, or warn and stop a rolling play.",

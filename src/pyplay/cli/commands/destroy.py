@@ -8,7 +8,7 @@ import click
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
-from pyplay.cli.tools.ledger_options import REVERT_OPTIONS, STACK
+from pyplay.cli.tools.ledger_options import PRUNE_EXISTING, REVERT_OPTIONS, STACK
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -19,7 +19,10 @@ _PARALLELISM = o.option(
     "--parallelism", type=o.PositiveInt(), metavar="N", help="Maximum concurrent removals; at most one per host."
 )
 _ONLY = o.option(
-    "--only", multiple=True, metavar="KEY", help="Revert only this resource, such as web1:path:/etc/motd; repeatable."
+    "--only",
+    multiple=True,
+    metavar="KEY",
+    help="Revert only this resource, such as web1:path:/etc/motd. It may contain *; repeatable.",
 )
 _FORCE = o.option(
     "--force",
@@ -30,7 +33,7 @@ _FORCE = o.option(
 
 
 @click.command(cls=o.Command)
-@o.shared(STACK, [_ONLY, _FORCE, _PARALLELISM], *REVERT_OPTIONS)
+@o.shared(STACK, [_ONLY, _FORCE, PRUNE_EXISTING, _PARALLELISM], *REVERT_OPTIONS)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Remove the resources that a playbook created, and restore those it changed.

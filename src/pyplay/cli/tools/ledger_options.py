@@ -20,8 +20,16 @@ LOCKOUT = (
 )
 
 _WITH_DATA = o.option("--with-data", is_flag=True, help="Also remove home directories, databases and package data.")
+PRUNE_EXISTING = option(
+    "--prune-existing",
+    is_newer=True,
+    multiple=True,
+    metavar="NAME",
+    help="Also remove resources of this role, task or key that existed before the first apply; repeatable.",
+)
 PRUNE = (
     o.option("--prune", is_flag=True, help="Remove or restore resources that no task declares any longer."),
+    PRUNE_EXISTING,
     o.option(
         "--max-prune", type=click.IntRange(0), metavar="N", help="Prune at most N resources per host; 0: no limit."
     ),

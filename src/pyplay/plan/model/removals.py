@@ -100,12 +100,16 @@ class Advice:
         cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
         command: For a resource that a prune keeps, the command line with which the user can remove it.
         removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
+        declared_by: For a resource that remains because it existed before the first apply, its role or task.
+        existing_name: The value of `--prune-existing` that removes such a resource, or "" if none is advisable.
     """
 
     evidence: str = ""
     cause: str = ""
     command: str = ""
     removable_with: tuple[str, ...] | None = None
+    declared_by: str = ""
+    existing_name: str = ""
 
 
 _NO_FINDINGS, _NO_NOTIFICATIONS, _NO_ADVICE = ProbeFindings(), Notifications(), Advice()
@@ -129,6 +133,8 @@ class Removal:
             resource may provide, or packages whose dependency it may be.
         with_data: Whether the resource is removed even if it holds data.
         force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
+        existing: Whether the resource existed before the first apply, and is removed because the user has named it.
+        was_left: Whether an earlier prune or destroy has left the resource, so that leaving it again changes nothing.
         sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.
         returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
         remains: Whether a forgotten resource is still on its host, so that the ledger marks it as left.
@@ -151,6 +157,8 @@ class Removal:
     preserved: Preserved = NOTHING_PRESERVED
     with_data: bool = False
     force: bool = False
+    existing: bool = False
+    was_left: bool = False
     sealed: bool = False
     returns: bool = False
     remains: bool = False
@@ -186,6 +194,11 @@ class Removal:
     def stops_managing(self) -> bool:
         """Whether pyplay stops managing the resource: it is removed, restored or forgotten."""
         return self.changes or self.disposition is Disposition.FORGET
+
+    @property
+    def is_left_again(self) -> bool:
+        """Whether the resource remains as an earlier prune or destroy has left it."""
+        return self.was_left and self.remains and self.disposition is Disposition.FORGET
 
     @property
     def is_implied(self) -> bool:
@@ -263,7 +276,7 @@ class Orphans:
     @property
     def has_work(self) -> bool:
         """Whether an apply would remove, restore or forget a resource."""
-        return self.prunes and any(removal.stops_managing for removal in self.removals)
+        return self.prunes and any(each.stops_managing and not each.is_left_again for each in self.removals)
 
     @property
     def has_failures(self) -> bool:

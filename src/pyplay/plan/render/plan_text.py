@@ -54,7 +54,7 @@ class PlanText:
         """Write the plan without its overview and the lines that sum it up, and return the latter."""
         orphans = {**document["orphans"], "host_groups": document.get("host_groups", {})}
         heading = "" if document.get("destroy") else "Orphans on "
-        write_removals(self._output, orphans, heading, is_probed=orphans["prunes"])
+        write_removals(self._output, orphans, heading, is_probed=orphans["prunes"], has_causes=True)
         sections = Sections(self._output, document)
         self._write_hosts(sections, document["groups"])
         for play in document["undecided_plays"]:

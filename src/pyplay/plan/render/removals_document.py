@@ -47,9 +47,12 @@ def orphans_document(
         if removal.probe.diff:
             # The lines around a part of a file may be another task's secret.
             context = {} if removal.key.kind == "path" else {"context": 0}
-            item["diff"] = diff_text(hide(dict(removal.probe.diff)), **context)
-            if not (shows_private or removal.probe.diff.get(IS_PUBLIC)):
-                item["diff"] = counted(item["diff"])
+            diff = diff_text(hide(dict(removal.probe.diff)), **context)
+            is_shown = shows_private or removal.probe.diff.get(IS_PUBLIC)
+            if not removal.remains:
+                item["diff"] = diff if is_shown else counted(diff)
+            elif is_shown and (line := _only_removed_line(diff)):
+                item["label"] = f"'{line}' in {hide(removal.key.id.file)}"
         items_by_scope[removal.key.scope].append(item)
         removals_by_scope[removal.key.scope].append(removal)
     alike: defaultdict[str, list[str]] = defaultdict(list)  # the scopes whose removals look the same, by that JSON
@@ -72,6 +75,13 @@ def orphans_document(
         "groups": groups,
         "notes": hide(notes),
     }
+
+
+def _only_removed_line(diff: str) -> str:
+    """Return the line that the unified `diff` removes, or "" unless that is exactly one."""
+    _headers, _, hunks = diff.partition("@@")
+    removed = [line[1:].strip() for line in hunks.split("\n") if line.startswith("-")]
+    return removed[0] if len(removed) == 1 else ""
 
 
 def pending_work_document(pending: Mapping[str, Sequence[PendingWork]]) -> list[dict[str, Any]]:
@@ -130,6 +140,11 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         document["cause"] = hide(removal.advice.cause)
     if removal.remains and removal.disposition is Disposition.FORGET:
         document["remains"] = True
+        if removal.advice.declared_by:
+            document["declared_by"] = hide(removal.advice.declared_by)
+            document["prune_existing"] = hide(removal.advice.existing_name)
+    if removal.existing and removal.changes:
+        document["existing"] = True
     if removal.loss and removal.changes:
         document["loss"] = hide(removal.loss)
     if removal.probe.contents and removal.changes:

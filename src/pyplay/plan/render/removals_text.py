@@ -1,7 +1,8 @@
 """Print the removals of `--prune`, `destroy` and `undo` as text. The input comes from `removals_document`.
 
 The user approves from this text. So each removal, such as `- path /etc/motd`, also gives its reason, and a kept
-resource gets the command line that removes it, if there is one.
+resource gets the command line that removes it, if there is one. Resources that stay only because they existed before
+the first apply may be most of a host's, so they share one line for each role or task.
 
 `cause_lines` and `pending_work_lines` give the lines that come before a plan's summary.
 """
@@ -9,6 +10,7 @@ resource gets the command line that removes it, if there is one.
 from __future__ import annotations
 
 import json
+import shlex
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -64,21 +66,27 @@ _HANDLERS = (  # the key under which a removal lists them, their sign, their col
 _IN_BATCH = "runs in the host's batch"
 _MAX_CAUSES = 10
 _MAX_KINDS = 4
+_MAX_EXISTING = 6  # the resources that one line names; -v lists all
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
-def write_removals(output: Output, document: JsonObject, heading: str = "", *, is_probed: bool = True) -> None:
+def write_removals(
+    output: Output, document: JsonObject, heading: str = "", *, is_probed: bool = True, has_causes: bool = False
+) -> None:
     """Write each removal once, under its hosts, and then the notes.
 
     `heading` is printed before the host names of a section. `is_probed` says whether the hosts have tried the removals
-    in check mode. If they have not, the text promises no removal.
+    in check mode. If they have not, the text promises no removal. With `has_causes`, the caller prints `cause_lines`,
+    so the resources that those name are listed only with `-v`.
     """
-    texts = [
-        HostLines(group["hosts"], list(removal_lines(output, group["removals"], is_probed=is_probed)))
-        for group in document["groups"]
-    ]
+    texts: list[HostLines] = []
+    used: set[str] = set()
+    for group in document["groups"]:
+        listed = [each for each in group["removals"] if output.verbosity or not (has_causes and "declared_by" in each)]
+        if listed:
+            texts.append(HostLines(group["hosts"], list(removal_lines(output, listed, is_probed=is_probed))))
+        used.update(_style_of(each) for each in listed if each["kind"] != ACTION)
     Sections(output, document).write(texts, heading=heading)
-    used = {_style_of(each) for group in document["groups"] for each in group["removals"] if each["kind"] != ACTION}
     for style, meaning in _MEANINGS.items():
         if style in used:
             output.line(meaning)
@@ -122,7 +130,7 @@ def cause_lines(output: Output, document: JsonObject, *, is_probed: bool = True)
     for group in document["groups"]:
         by_cause: defaultdict[str, list[JsonObject]] = defaultdict(list)
         for removal in group["removals"]:
-            if "cause" in removal:
+            if "cause" in removal and "declared_by" not in removal:
                 by_cause[removal["cause"]].append(removal)
         for cause, removals in sorted(by_cause.items(), key=lambda pair: -len(pair[1])):
             hosts[_counted_by_label(removals, styles), cause] += group["hosts"]
@@ -131,6 +139,7 @@ def cause_lines(output: Output, document: JsonObject, *, is_probed: bool = True)
     lines = [f"On {names.of(affected)}, {counted}{condition}: {cause}" for (counted, cause), affected in hosts.items()]
     if len(lines) > _MAX_CAUSES and not output.verbosity:
         lines[_MAX_CAUSES:] = [f"… and {len(lines) - _MAX_CAUSES} more; -v lists them"]
+    lines += _existing_lines(document, names)
     removals = (removal for group in document["groups"] for removal in group["removals"])
     lost = list(dict.fromkeys(_name_of(each) for each in removals if "loss" in each))
     if lost:
@@ -142,6 +151,32 @@ def cause_lines(output: Output, document: JsonObject, *, is_probed: bool = True)
         lines.append(f"Warning: this may lock you out of {affected}. Logging in or using sudo may require {needed}.")
         lines.append("Make sure you have other access, or keep those resources with `lifecycle: {destroy: false}`.")
     return list(map(one_line, lines))
+
+
+def _existing_lines(document: JsonObject, host_names: HostNames) -> Iterator[str]:
+    """Yield a line for each role or task whose resources stay because they existed before the first apply."""
+    by_owner: defaultdict[str, list[tuple[Sequence[str], JsonObject]]] = defaultdict(list)
+    for group in document["groups"]:
+        for removal in group["removals"]:
+            if "declared_by" in removal:
+                by_owner[removal["declared_by"]].append((group["hosts"], removal))
+    for owner, left in by_owner.items():
+        hosts = host_names.of([*dict.fromkeys(host for hosts, _ in left for host in hosts)])
+        resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
+        options = _existing_options([*dict.fromkeys(removal["prune_existing"] for _, removal in left)])
+        yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}).{options}"
+
+
+def _existing_options(names: Sequence[str]) -> str:
+    """Return the sentence that says how to remove the resources with these values of `--prune-existing`."""
+    keys = [shlex.quote(name) for name in names if name.startswith("*:")]
+    others = [shlex.quote(name) for name in names if name and not name.startswith("*:")]
+    if not (keys or others):
+        return ""
+    sentence = f" To remove: --prune-existing {(others or keys)[0]}"
+    if others and keys:
+        return f"{sentence} (some need their own key, such as {keys[0]})"
+    return f"{sentence} (and the keys of the others)" if len(keys) > 1 else sentence
 
 
 def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:
@@ -191,13 +226,16 @@ def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     yield title(style.sign, _name_of(removal) + suffix, style.colour, task)._replace(may_be_grouped=True)
     diff = removal.get("diff", "")
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
-    details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
+    origin = "it existed before the first apply" if "existing" in removal else ""
+    details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"), origin)
     yield from (detail(text) for text in details if text)
     if "loss" in removal and not removal.get("with_contents"):  # for a directory with data, `reason` names the loss
         yield Line(f"{INDENT}cannot be undone: {removal['loss']}", colour="warn", exact=True)
     if "may_lock_out" in removal:
         yield Line(f"{INDENT}may be required to log in or use sudo", colour="warn")
-    if "command" in removal:
+    if removal.get("prune_existing"):
+        yield Line(f"{INDENT}to remove: --prune-existing {shlex.quote(removal['prune_existing'])}", exact=True)
+    elif "command" in removal:
         yield Line(f"{INDENT}to remove: {removal['command']}", exact=True)
     if "forget_command" in removal:
         yield Line(f"{INDENT}to stop tracking: {removal['forget_command']}", exact=True)

@@ -111,6 +111,7 @@ def own(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[Ledge
     """Treat the resources that `patterns` select as created by pyplay, and return their entries."""
 
     def owned(entry: LedgerEntry) -> LedgerEntry:
+        entry = replace(entry, claims=entry.last_claims, ended=())  # one that a prune has left is an orphan again
         if entry.ownership is Ownership.OWNED:
             return entry
         return replace(entry, ownership=Ownership.OWNED, original=None, kept="")  # it has no earlier state to restore
@@ -183,7 +184,7 @@ def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[st
     with locks_of(project, ledger, "ledger forget") as locks:
         entries = [*matching_entries(ledger, patterns, stack), *matching_intents(ledger, patterns, stack)]
         scopes = {entry.key.scope for entry in entries}
-        known = scopes | _hosts_with_documents(ledger, stack)
+        known = scopes | hosts_with_documents(ledger, stack)
         hosts_by_pattern = {pattern: {host for host in known if _names_host(pattern, host)} for pattern in patterns}
         check_each_matches(entries, [pattern for pattern in patterns if not hosts_by_pattern[pattern]])
         hosts = set[str]().union(*hosts_by_pattern.values())
@@ -203,7 +204,7 @@ def _names_host(pattern: str, host: str) -> bool:
     return pattern.endswith("*") and matches_pattern(f"{host}:", pattern)
 
 
-def _hosts_with_documents(ledger: Ledger, stack: str | None) -> set[str]:
+def hosts_with_documents(ledger: Ledger, stack: str | None) -> set[str]:
     """Return the hosts that have a document of `stack`, or any document."""
     names = {(document.kind, document.name) for document in ledger.documents_of_kinds(KINDS)}
     everybody = Renaming(ledger, forgotten={owner_of(*name)[1] for name in names} - {""}, forgotten_in=stack)

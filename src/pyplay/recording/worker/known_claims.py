@@ -13,7 +13,7 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import belongs_to
-from pyplay.ledger.model import SECRET_TEXT, Unreadable
+from pyplay.ledger.model import PLAIN_TEXT, SECRET_TEXT, Unreadable
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -34,7 +34,7 @@ class KnownClaims:
         self._stack = stack
         self._machines = machines
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
-        self._secrecy: set[int] = set()  # for the files with secrets, hashes of the key with each name in `secret`
+        self._secrecy: set[int] = set()  # for the marked files, hashes of the key with each name in `secret`
         self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
 
     def holds(self, report: Report) -> bool:
@@ -46,7 +46,7 @@ class KnownClaims:
             return False
         fingerprints = self._fingerprints_in(report.key.scope).get(key_hash, ())
         secret = report.resource.secret  # a value may have moved into a vault, which changes nothing on the host
-        if _hides_text(secret) and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
+        if _marks_text(secret) and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
             return False
         return _fingerprint(report.claim, report.resource.after) in fingerprints
 
@@ -68,7 +68,7 @@ class KnownClaims:
         for entry in filter(is_reliable, entries_in(self._reads.view_for(scope), scope)):
             claims = filter(is_current, entry.claims)
             fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
-            if _hides_text(entry.secret):
+            if _marks_text(entry.secret):
                 self._secrecy.update(hash((entry.key, name)) for name in entry.secret)
         self._fingerprints[scope] = fingerprints
         return fingerprints
@@ -91,8 +91,8 @@ def is_reliable(entry: LedgerEntry) -> bool:
     return not entry.secret or entry.is_readable  # its secrets may be encrypted with another key
 
 
-def _hides_text(secret: Sequence[str]) -> bool:
-    return SECRET_TEXT in secret or NO_DIFF in secret
+def _marks_text(secret: Sequence[str]) -> bool:
+    return SECRET_TEXT in secret or NO_DIFF in secret or PLAIN_TEXT in secret
 
 
 def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:

@@ -125,6 +125,20 @@ def forced(removal: Removal) -> Removal:
     )
 
 
+def as_existing(removal: Removal) -> Removal:
+    """Return `removal` changed so that it removes a resource that existed before, unless that has changed since."""
+    undo_data_digests = (removal.entry.kept,) if removal.entry.kept else ()  # they say which users have reported it
+    return replace(
+        removal,
+        disposition=Disposition.REMOVE,
+        existing=True,
+        former=None,
+        kept=undo_data_digests,
+        reason="",
+        remains=False,
+    )
+
+
 def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
     """Return why the resource must be left on the host, or "". `was_created` says that some run has created it."""
     entry = removal.entry

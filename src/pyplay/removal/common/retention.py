@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.model import Claim, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
@@ -28,8 +28,8 @@ from pyplay.plan.model.removals import NOTHING_PRESERVED, Disposition, Preserved
 from pyplay.removal.common.dispositions import (
     FORCE,
     Rules,
+    as_existing,
     describe,
-    forced,
     keep_for,
     keeps_its_dependencies,
     left_in_place,
@@ -70,26 +70,33 @@ def decide(
     rules: Rules,
     *,
     with_data: bool,
-    force: Collection[Key] = (),
+    as_asked: Callable[[Removal], Removal] = lambda removal: removal,
     depends_on: Iterable[tuple[str, str]] = (),
     is_probed: bool = True,
 ) -> list[Removal]:
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
     `wanted` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
-    removed, too. Those in `force` are removed even if pyplay has not made them. `Graph` explains `depends_on`.
+    removed, too. `as_asked` changes a removal as the user's other options ask. `Graph` explains `depends_on`.
     Unless the result `is_probed` on the host, the dependencies of a list of packages stay while any of those does.
     """
     by_id = {entry.key.id: entry for entry in entries}
     ending = {name: tuple(claim for claim in entry.claims if ends(entry, claim)) for name, entry in by_id.items()}
     if not any(ending.values()):
         return []
+
+    def removal_of(name: ResourceId) -> Removal:
+        return as_asked(own_disposition(by_id[name], ending[name], rules, with_data=with_data))
+
+    users = [removal_of(name) for name in by_id if name.kind == "user" and ending[name]]
+    own_groups = {group.key.id: group for user in users if (group := _own_group(user, by_id))}
+    for name in own_groups.keys() - by_id.keys():
+        by_id[name], ending[name] = own_groups[name], own_groups[name].claims
     scope = _ScopeDecider(by_id, ending, wanted)
     orphans: dict[ResourceId, Removal] = {}
-    for name, entry in by_id.items():
+    for name in by_id:
         if ending[name] and name not in scope.staying:
-            removal = own_disposition(entry, ending[name], rules, with_data=with_data)
-            orphans[name] = forced(removal) if removal.key in force else removal
+            orphans[name] = as_existing(removal_of(name)) if name in own_groups else removal_of(name)
     releases = scope.releases()
     # A resource whose record cannot be decrypted stays, and so does all that it needs.
     sealed = [removal for removal in orphans.values() if removal.sealed]
@@ -98,6 +105,20 @@ def decide(
     not_kept = {name: removal for name, removal in orphans.items() if name not in scope.staying}
     leaving = [scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)]
     return [*releases, *kept, *in_order(leaving, depends_on)]
+
+
+def _own_group(user: Removal, entries: Mapping[ResourceId, LedgerEntry]) -> LedgerEntry | None:
+    """If `user` removes an account that existed before, return the entry of the group that has come with it.
+
+    Only the task that creates a user reports that group, so the ledger usually lacks it. If it stayed, a later account
+    of that name would get another primary group.
+    """
+    entry, key = user.entry, user.key._replace(kind="group")
+    if not user.existing or entry.is_hidden or (entry.attributes or {}).get("group") != key.identity:
+        return None
+    claim = replace(user.claim, implied=True, along=(entry.key.id,), watched=())
+    group = entries.get(key.id) or LedgerEntry(key=key, attributes={}, claims=(claim,))
+    return group if group.claims and all(claim.implied for claim in group.claims) else None
 
 
 def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:

@@ -9,7 +9,7 @@ that file.
 
 A resource that a prune or destroy gives up on, such as an edited file, is left. Its claims move from
 `LedgerEntry.claims` to `LedgerEntry.ended`, and later prunes and destroys pass it over. `reopened` moves the claims
-back if the user names the resource, or allows its data to go.
+back if the user names the resource, its role or its task, or allows its data to go.
 """
 
 from __future__ import annotations
@@ -20,8 +20,9 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key, Ownership
-from pyplay.recording.edit.editing import as_stored, matching_entries
-from pyplay.removal.common.dispositions import describe
+from pyplay.recording.edit.editing import as_stored, matches, matching_entries
+from pyplay.removal.common.dispositions import describe, forced
+from pyplay.removal.common.existing import ExistingResources
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
@@ -44,21 +45,28 @@ _HOST_OPTIONS = (
 class Selection:
     """The resources of `stack` that have one of these `names`, or all of them if there are no names.
 
-    A name is a whole key, never a pattern, since a file may have a `*` in its name. Raises LedgerError.
+    A name is a key, or else a pattern: a file may have a `*` in its name. Raises LedgerError.
     """
 
     def __init__(self, ledger: Ledger, stack: str, names: Sequence[str]) -> None:
-        keys_by_name: dict[str, Key] = {}
         names = [as_stored(ledger, name) for name in names]
-        if names:
-            entries = matching_entries(ledger, names, stack)
-            keys_by_name = {str(name): entry.key for entry in entries for name in (entry.shown, entry.key)}
-        self._names: dict[Key, str] = {}  # what the user has typed for each resource
-        for name in names:
-            if name not in keys_by_name:
-                hint = "--only takes a full resource key, such as web1:path:/etc/motd; `pyplay ledger list` shows them"
-                raise LedgerError.of("no-entry", f"the stack {stack} has no resource '{name}'", help=hint)
-            self._names[keys_by_name[name]] = name
+        entries = list(matching_entries(ledger, names, stack)) if names else []
+        keys_by_name = {str(name): entry.key for entry in entries for name in (entry.shown, entry.key)}
+        self._spelled_out = {keys_by_name[name] for name in names if name in keys_by_name}
+        self._names = {keys_by_name[name]: name for name in names if name in keys_by_name}  # as they are reported
+        patterns = [name for name in names if name not in keys_by_name]
+        self._existing = ExistingResources(ledger, patterns)
+        for pattern in patterns:
+            matched = {entry.key: str(entry.shown) for entry in entries if matches(entry, [pattern])}
+            if not matched:
+                hint = "--only takes a key such as web1:path:/etc/motd or '*:user:ann'; `pyplay ledger list` shows them"
+                raise LedgerError.of("no-entry", f"the stack {stack} has no resource '{pattern}'", help=hint)
+            self._names |= matched
+
+    def with_force(self, removal: Removal) -> Removal:
+        """Return `removal` as `--force` changes it. A pattern takes only what `--prune-existing` would take."""
+        is_own = removal.key in self._names and removal.entry.ownership is Ownership.OWNED
+        return forced(removal) if is_own or removal.key in self._spelled_out else self._existing.applied_to(removal)
 
     @property
     def named(self) -> Collection[Key]:
@@ -80,13 +88,16 @@ class Selection:
         """
         return [replace(removal, new_claim=None) if removal.key in self._names else removal for removal in removals]
 
-    def not_reverted(self, removals: Iterable[Removal], *, force: bool) -> list[str]:
+    def not_reverted(self, removals: Collection[Removal], *, force: bool) -> list[str]:
         """Return the names given to `--only` whose resources will still have pyplay's changes after `removals`."""
         reverted: set[Key] = set()
         for removal in removals:
-            if removal.changes or removal.gone or _has_nothing_to_revert(removal.entry, force=force):
+            is_forced = force and removal.key in self._spelled_out
+            if removal.changes or removal.gone or _has_nothing_to_revert(removal.entry, force=is_forced):
                 reverted.add(removal.key)
-        return [name for key, name in self._names.items() if key not in reverted]
+        # A pattern also matches the resources of hosts outside `--limit`, which have no removal.
+        due = self._spelled_out.union(removal.key for removal in removals)
+        return [name for key, name in self._names.items() if key in due and key not in reverted]
 
 
 def _has_nothing_to_revert(entry: LedgerEntry, *, force: bool) -> bool:

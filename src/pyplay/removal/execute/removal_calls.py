@@ -247,6 +247,9 @@ class RemovalCall:
         undo_data = undo_data_of(self._ledger, removal)
         item = item_for(removal, undo_data, untrusted_creator(removal, undo_data))
         item["diff"] = self._diff or (self._check and may_grant_sudo(removal))
+        # The probe found the path missing, so a file there now is from the script of a package that has come back.
+        if removal.key.kind == "path" and removal.key.id in self._returning and self._reinstalled and not self._check:
+            item["force"] = True
         if names := kind_of(removal.key.kind).removal_options:
             arguments = self._arguments(removal) or {}
             given = {name: arguments[name] for name in names if arguments.get(name)}

@@ -172,7 +172,7 @@ class Remover:
             return self.forget_hint(self.unreachable)
         names = join_names(sorted(self.unknown_hosts))
         hint = (
-            "Check -i. To undo or destroy on a host that is not in the inventory, use `-i NAME, --limit NAME`. "
+            "Check -i. To undo or destroy on a host that is not in the inventory, use `--limit NAME`. "
             "This also reverts changes that the host's tasks made on other hosts."
         )
         return (

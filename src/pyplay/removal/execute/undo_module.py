@@ -58,6 +58,7 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "implied": removal.is_implied,  # no task has named it, as with a package's dependency
         "with_data": removal.with_data and (is_home or removal.force or kind == "package"),
         "force": removal.force,
+        "existing": removal.existing,
         "returns": removal.returns,
         # What a directory held when the user saw the removal. It stays if it has more.
         "inventory": removal.probe.contents,

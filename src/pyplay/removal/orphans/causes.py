@@ -104,6 +104,12 @@ class Causes:
         is_named_alike = claim.name in play.labels and not self._lost_role(claim)
         return is_named_alike or Address(claim.address).within_roles in play.role_tasks
 
+    def whole_role(self, removal: Removal) -> str:
+        """Return the role of `removal` if its host has lost all of that role, and otherwise ""."""
+        if removal.advice.evidence == Reason.HOST_HAS_LEFT:
+            return next(iter(Address(removal.claim.address).roles), "")
+        return self._lost_role(removal.claim)
+
     def _lost_role(self, claim: Claim) -> str:
         """Return the outermost role around the task of `claim` that its play no longer has, or ""."""
         roles = self._play_of(claim).roles

@@ -11,6 +11,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Ownership
@@ -20,6 +21,7 @@ from pyplay.plan.model.removals import Advice, Disposition, Orphans, Removal
 from pyplay.plan.model.steps import Verdict
 from pyplay.recording.git import git_of
 from pyplay.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.removal.common.existing import ExistingResources
 from pyplay.removal.common.needs import needs_of
 from pyplay.removal.common.order import in_order
 from pyplay.removal.common.retention import decide
@@ -32,7 +34,7 @@ from pyplay.removal.orphans.memberships import with_revocations
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
 
-    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.plan.model.steps import Basis, Plan
     from pyplay.recording.controller.last_declared import ClaimId
     from pyplay.removal.execute.remover import Remover
@@ -55,19 +57,29 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     left = 0
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
     causes = None
+    existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
+
+    def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
+        is_named = claim.stack == basis.stack and coverage.covers(claim) and prunes and existing.has(entry)
+        return is_named or remover.may_take_data(basis.stack, entry, claim)
+
     acting_hosts = _hosts_acting_in_scopes(plan)
     # Skip the scopes whose entries may describe another machine than the one that has their name now.
     scopes = _covered_scopes(remover, basis.stack, acting_hosts) - set(basis.void)
     coverage.records.expect(basis.stack, scopes)
     for scope, view in each_scope(ledger, sorted(scopes)):
-        entries = reopened(view.entries(scope).values(), partial(remover.may_take_data, basis.stack))
+        recorded = view.entries(scope)
+        left_keys = {key for key, entry in recorded.items() if entry.ended}
+        entries = reopened(recorded.values(), is_asked_for)
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries)
-        found = _removals_in_scope(remover, in_scope, entries)
+        found = _removals_in_scope(remover, in_scope, entries, existing)
         if found:
             from pyplay.removal.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
 
             causes = causes or Causes(project, coverage)
-            removals += causes.added_to(found, in_scope)
+            for removal in causes.added_to(found, in_scope):
+                advised = existing.advised(removal, causes.whole_role(removal))
+                removals.append(replace(advised, was_left=removal.key in left_keys))
         if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
             left += count_left(entries, basis.stack, [entry.key.id for entry in entries if in_scope.manages(entry)])
         unwanted += (
@@ -94,6 +106,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     ]
     notes += left_note(left)
     if prunes:
+        notes += existing.notes(project.request.prune_existing)
         notes += stack_notes(project, ledger, basis.stack, removals)
         notes += _untracked_modules_note(plan)
     unwanted += ((removal.claim.host, removal.claim.order) for removal in removals if removal.revoked)
@@ -116,13 +129,22 @@ def _current_schedule(project: Project) -> Schedule:
     return Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
 
 
-def _removals_in_scope(remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry]) -> list[Removal]:
+def _removals_in_scope(
+    remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry], existing: ExistingResources
+) -> list[Removal]:
     """Return the removals for the ended claims among `entries`, and for the groups that users have to leave."""
     project = remover.project
     decided: list[Removal] = []
     if in_scope.has_ended_claims():
-        with_data, prunes = project.request.with_data, project.request.prune
-        decided = decide(entries, in_scope.ends, in_scope.wanted, remover.rule, with_data=with_data, is_probed=prunes)
+        decided = decide(
+            entries,
+            in_scope.ends,
+            in_scope.wanted,
+            remover.rule,
+            with_data=project.request.with_data,
+            as_asked=existing.applied_to,
+            is_probed=project.request.prune,
+        )
     explained = [_explained(project, in_scope, removal) for removal in decided]
     return with_revocations(remover, in_scope, entries, explained)
 

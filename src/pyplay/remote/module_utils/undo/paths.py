@@ -9,7 +9,7 @@ import stat
 from pyplay.remote.module_utils import accounts, file_attributes, files, labels, modes, replacing, temporaries
 from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
 from pyplay.remote.module_utils.resources.real_paths import type_of
-from pyplay.remote.module_utils.undo import ownership, units
+from pyplay.remote.module_utils.undo import ownership, shipped, units
 from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, Missing, OpenPath
 from pyplay.remote.module_utils.undo.packing import unpack
 from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_metadata
@@ -146,6 +146,10 @@ def _remove(target, item):
     objection = units.needed_by_service(item, [target.path])
     if objection:
         raise objection
+    # After `ledger own`, nothing shows that pyplay wrote the file.
+    is_unproven = stat.S_ISREG(target.file_stat.st_mode) and "written" not in item["kept"] and not item.get("force")
+    if item.get("existing") or is_unproven:
+        shipped.check(target.context.module, target.path)
     lost = None
     if item.get("with_data") and stat.S_ISDIR(target.file_stat.st_mode):
         if not item.get("force") and not _has_owner(target, item["applied"].get("owner", "")):

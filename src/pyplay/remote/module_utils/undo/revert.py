@@ -11,6 +11,7 @@ The argument `items` lists the resources. Each item has these keys:
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
 - `force`: whether it is removed even if it has changed.
+- `existing`: whether it existed before the first apply. Such a path stays if a package ships it.
 - `returns`: whether it comes back after a removal.
 - `options`: for a package, the options of its task that configure dnf.
 - `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
