@@ -12,6 +12,7 @@ The argument `items` lists the resources. Each item has these keys:
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
 - `has_handlers`: whether its task notifies handlers, which may have compiled a file into a table beside it.
 - `force`: whether it is removed even if it has changed.
+- `existing`: whether it existed before the first apply. Such a path stays if a package ships it.
 - `returns`: whether it comes back after a removal.
 - `options`: for a package, the options of its task that configure dnf.
 - `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
