@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import InventoryError, OptionsError
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
 from pyplay.plan.file.overrides import request_of
@@ -32,7 +32,9 @@ if TYPE_CHECKING:
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import LedgerEntry
     from pyplay.plan.model.records import Proposal
-    from pyplay.plan.model.steps import Plan
+    from pyplay.plan.model.steps import Basis, Plan
+    from pyplay.plan.snapshot.recorder import Recorder
+    from pyplay.planning.controller.apply.revisions import Returning, Supplied
     from pyplay.planning.controller.apply.stale_plan import EarlyLocks
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -69,6 +71,14 @@ class ApplyRequest:
     strict: bool = False
     allow_newer: bool = False
     allow_unplanned_commands: bool = False
+
+
+class Rollback(NamedTuple):
+    """What makes a plan and apply a rollback. Its plan `reads` a revision. With `is_preview`, nothing is applied."""
+
+    reads: Recorder
+    returning: Returning
+    is_preview: bool
 
 
 class Planned(NamedTuple):
@@ -135,7 +145,14 @@ def _check_with_ledger(project: Project, made: Plan) -> bool:
     return problem is None
 
 
-def _make(project: Project, console: Console, early_locks: EarlyLocks | None = None, *, destroy: bool) -> Plan:
+def _make(
+    project: Project,
+    console: Console,
+    early_locks: EarlyLocks | None = None,
+    *,
+    destroy: bool,
+    rollback: Rollback | None = None,
+) -> Plan:
     if destroy:
         from pyplay.commands.destroy import plan_destroy  # noqa: PLC0415
 
@@ -145,11 +162,37 @@ def _make(project: Project, console: Console, early_locks: EarlyLocks | None = N
     playbooks = load(project)
     if early_locks is not None:
         early_locks.take(project)
+    if rollback is not None:
+        rollback.returning.reverts.mark_plays(project)
     made = create_plan.make_plan(project, console, playbooks)
     if (unread := made.overview.unread_sources) and not (made.hosts or project.inventory.hosts):
         message = f"the plan has no hosts, and the inventory source {unread[0]} could not be read"
         raise InventoryError.of("no-inventory", message, help="fix or remove that inventory source")
+    if rollback is not None:
+        return rollback.returning.reverts.added_to(made, project, console)
+    if made.ledger is not None and made.ledger.lineage:
+        _warn_if_rolled_back(project, made.ledger)
     return made
+
+
+def _warn_if_rolled_back(project: Project, basis: Basis) -> None:
+    """Warn if the last apply was a rollback, and `project` still has the revision that it took back."""
+    from pyplay.ledger.revisions import load_revision  # noqa: PLC0415
+    from pyplay.recording.controller.opening import open_ledger  # noqa: PLC0415
+    from pyplay.recording.controller.revisions import rolled_back, runs_by_stack  # noqa: PLC0415
+
+    with closing(open_ledger(project)) as ledger:
+        runs = runs_by_stack(ledger).get(basis.stack, ())
+        run = rolled_back(runs)
+        stored = run and load_revision(ledger, run.revision)
+    if not (run and stored and basis.checkout):
+        return
+    from pyplay.plan.snapshot.revision import Revision  # noqa: PLC0415
+
+    if Revision.unpacked(*stored).moved_to(basis.checkout.root).is_checked_out(project.request.options()):
+        message = f"this plan applies the revision of run {run.name}, which run {runs[-1].name} rolled back"
+        hint = "revert or fix the change in the project first, unless you mean to apply it again"
+        project.warn(Diagnostic("rolled-back", message, help=hint, severity=Severity.WARNING))
 
 
 def apply(request: ApplyRequest, caller: Caller) -> int:
@@ -162,22 +205,29 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
             history.expect(run, "apply")
             return history.ended(carry_out(proposal, run, request, caller, watch))
         history.expect(request.run, "apply")
-        code = _plan_and_apply(request.run, request, caller, partial(history.watch, kind="apply"))
+        code = plan_and_apply(request.run, request, caller, partial(history.watch, kind="apply"))
         return history.ended(1, "declined") if code is None else history.ended(code)
 
 
-def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watch: Watch) -> int | None:
-    """Return the exit code of the apply, or None if the user declines the plan."""
+def plan_and_apply(
+    run: RunRequest, request: ApplyRequest, caller: Caller, watch: Watch, rollback: Rollback | None = None
+) -> int | None:
+    """Return the exit code of the apply, or None if the user declines the plan. Raises AuthorError."""
     from pyplay.planning.controller.apply.stale_plan import EarlyLocks  # noqa: PLC0415
 
-    if not request.auto_approve:
+    is_preview = rollback is not None and rollback.is_preview
+    if not (request.auto_approve or is_preview):
         check_can_ask(run.playbooks)
     with EarlyLocks() as early_locks:
-        proposal, project, console = propose(run, replace(caller, reporters=()), early_locks, watch=watch)
+        proposal, project, console = propose(
+            run, replace(caller, reporters=()), None if is_preview else early_locks, watch=watch, rollback=rollback
+        )
         output = console.output
         if select_reporters(project.settings.stdout_callback, ()).stdout in MACHINE_READABLE:
             output = output.on_stderr()
         PlanText(output).write(proposal.document)
+        if is_preview:
+            return _preview_code(proposal.plan)
         if proposal.plan.has_work and not request.auto_approve:
             if console.history is not None:  # until the user approves, however the question ends
                 console.history().withdraw()
@@ -190,7 +240,16 @@ def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watc
                 else "No host could be planned, so the apply will not change any host."
             )
         caller = replace(caller, zygote=None)
-        return carry_out(proposal, run, request, caller, watch, earlier=project, locks=early_locks.locks)
+        locks, returning = early_locks.locks, rollback and rollback.returning
+        return carry_out(proposal, run, request, caller, watch, earlier=project, locks=locks, returning=returning)
+
+
+def _preview_code(made: Plan) -> int:
+    from pyplay.plan.model.steps import HostStatus  # noqa: PLC0415
+
+    if any(host.status is HostStatus.UNREACHABLE for host in made.hosts.values()):
+        return 4
+    return 0 if made.is_complete else 2
 
 
 def import_existing(
@@ -212,6 +271,7 @@ def propose(
     *,
     watch: Watch | None = None,
     destroy: bool = False,
+    rollback: Rollback | None = None,
 ) -> tuple[Proposal, Project, Console]:
     """Plan the playbooks of `request`, for an apply. Raises AuthorError.
 
@@ -221,14 +281,14 @@ def propose(
     from pyplay.plan.snapshot import capture, recorder  # noqa: PLC0415
     from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
 
-    reads = recorder.Recorder()
+    reads = rollback.reads if rollback else recorder.Recorder()
     with reads.installed():
         project, console = open_for_planning(request, caller)
         reads.use_vault(project.vault)
         if watch is not None:
             watch(project, console)
         with console.reporting():
-            made = _make(project, console, early_locks, destroy=destroy)
+            made = _make(project, console, early_locks, destroy=destroy, rollback=rollback)
             document = create_plan.describe(project, made, shows_private=project.shows_private_text)
             snapshot = capture.take_snapshot(reads, project, made)
     return Proposal(plan=made, document=document, options=request.options(), snapshot=snapshot), project, console
@@ -263,10 +323,12 @@ def carry_out(
     *,
     earlier: Project | None = None,
     locks: Locks | None = None,
+    returning: Returning | None = None,
 ) -> int:
     """Apply `proposal` with the options `run`, and return the exit code. Raises AuthorError.
 
     If the proposal was made by the same command, pass its project as `earlier` and its ledger locks as `locks`.
+    A rollback passes what it is `returning` to.
     """
     from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
     from pyplay.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
@@ -309,12 +371,25 @@ def carry_out(
                 locks=locks,
                 inputs=inputs_digest(proposal),
                 fingerprint=proposal.fingerprint,
+                source=returning or _supplied(proposal, project),
             )
             if code == 0:
                 _check_removed_for_drift(project, console, plan)
         if options.is_saved and code != INTERRUPTED:
             warn_of_new_hosts(project, plan)
         return code
+
+
+def _supplied(proposal: Proposal, project: Project) -> Supplied | None:
+    """Return the revision of an apply that has a ledger. A playset has stored that of its apply itself."""
+    from pyplay.plan.snapshot.revision import Revision  # noqa: PLC0415
+    from pyplay.planning.controller.apply.revisions import Supplied  # noqa: PLC0415
+
+    basis = proposal.plan.ledger
+    if basis is None or basis.checkout is None or "/.pyplay/" in basis.checkout.root:
+        return None
+    revision = Revision.of(proposal, project, basis.checkout.root)
+    return Supplied(revision, revision.identity(proposal))
 
 
 def _check_removed_for_drift(project: Project, console: Console, plan: Plan) -> None:

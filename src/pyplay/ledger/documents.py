@@ -82,6 +82,9 @@ SECRET_RUNS = "secret runs"  # noqa: S105  # a name
 OBSERVED = "observed"
 """One document per machine, with the files that changed while commands ran. See `pyplay.ledger.observed_files`."""
 
+REVISION = "revision"
+"""One document per stored revision, with the names of its blobs. See `pyplay.ledger.revisions`."""
+
 MOVES = "moves"
 """One document per renaming, with its moves. Its name is a `timed_name`."""
 

@@ -46,6 +46,12 @@ class RunRecord:
             have left them drained.
         undone_hosts: The hosts on which an undo has rolled back all that it can.
         restored_tasks: By host, the digests of the tasks whose observed files an undo has restored.
+        revision: For an apply, the name of its revision (see `recording.controller.revisions`), or "" if it has none.
+        commit: The git commit from which that revision was applied, if any.
+        selection: The options of that apply which select tasks, such as `tags`.
+        incomplete: The hosts of its plan that have not completed the revision.
+        succeeded: Whether all hosts that could be reached have completed it.
+        rolls_back_to: For a rollback, the apply whose revision it has.
     """
 
     name: str
@@ -72,6 +78,12 @@ class RunRecord:
     unfinished: Mapping[str, Sequence[str]] = field(default_factory=dict[str, Any])
     undone_hosts: Sequence[str] = ()
     restored_tasks: Mapping[str, Sequence[str]] = field(default_factory=dict[str, Any])
+    revision: str = ""
+    commit: str = ""
+    selection: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    incomplete: Sequence[str] = ()
+    succeeded: bool = False
+    rolls_back_to: str = ""
 
     @property
     def reverts(self) -> bool:

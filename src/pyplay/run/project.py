@@ -82,6 +82,8 @@ class Project:
         self.warned: set[tuple[str, str]] = set(earlier.warned if earlier else ())
         self.database_waits: dict[str, float] = {}  # see `timeouts`
         self.playbooks: Sequence[tuple[str, Sequence[Play]]] = ()  # set by the command that is to run them
+        # In a rollback: the revision's project, unless that is the one around its files, and its git commit.
+        self.restored: tuple[str | None, str] | None = None
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append
         self.vault: VaultSecrets = earlier.vault if earlier else vault_secrets(request, self.settings, self.warn)

@@ -25,6 +25,7 @@ from pyplay.ledger.locks import locks_of_others
 from pyplay.ledger.model import Transaction, Unreadable
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.prefetch import in_groups
+from pyplay.ledger.revisions import BLOB_PREFIX
 from pyplay.ledger.runs import RunRecord, amended, read_runs
 from pyplay.ledger.store.database import ROWS, Statement
 from pyplay.ledger.store.statements import statements_for
@@ -127,6 +128,7 @@ class _BlobSearch:
     def unused_blobs(self, dropped_runs: Collection[str]) -> list[str]:
         """Return the blobs that nothing will refer to once the change records of `dropped_runs` are gone."""
         unused = _distinct_values(self._ledger, "blobs", "digest")  # those that are in use are taken out below
+        unused = {name for name in unused if not name.startswith(BLOB_PREFIX)}  # revisions expire by themselves
         for names in in_groups(unused - self._references.keys()):
             # One that has been deleted since it was listed is missing, so the search will be repeated.
             for name, blob in self._ledger.blobs(names).items():

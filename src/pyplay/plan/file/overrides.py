@@ -32,8 +32,12 @@ def request_of(saved: Mapping[str, Any], overrides: Mapping[str, Any]) -> RunReq
     for group in PASSWORD_OPTIONS:
         if not group.isdisjoint(overrides):
             dropped |= dict.fromkeys(group)
-    new_options = {name: _with_absolute_paths(name, value) for name, value in overrides.items()}
-    return RunRequest.of({**saved, "verbose": 0, **dropped, **new_options})
+    return RunRequest.of({**saved, "verbose": 0, **dropped, **absolute_options(overrides)})
+
+
+def absolute_options(options: Mapping[str, Any]) -> dict[str, Any]:
+    """Return `options` so that they hold in any working directory."""
+    return {name: _with_absolute_paths(name, value) for name, value in options.items()}
 
 
 def _with_absolute_paths(name: str, value: Any) -> Any:
@@ -48,6 +52,8 @@ def _with_absolute_paths(name: str, value: Any) -> Any:
         if source in ("prompt", "prompt_ask_vault_pass"):
             return value
         return value.removesuffix(source) + absolute(source)
+    if name in ("extra_vars", "limit") and value and value.startswith("@"):
+        return "@" + absolute(value[1:])
     if name in _PATH_OPTIONS and value != "-":
         return absolute(value)
     return value

@@ -123,7 +123,8 @@ def project_of(project: Project) -> str:
 
     It is recorded even in a local ledger, because that ledger may be shared with other projects later.
     """
-    return project_name(root_of(project.settings, project.request))
+    restored = project.restored and project.restored[0]
+    return restored or project_name(root_of(project.settings, project.request))
 
 
 def check_stack(project: Project, ledger: Ledger, stack: str, owner: str) -> None:

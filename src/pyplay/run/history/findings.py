@@ -22,6 +22,7 @@ The log states the others as they are, in its `notes`:
 - `UPDATE`: 1 while a `pull` cannot update its checkout;
 - `IDLE`: a `pull` has found nothing new;
 - `RETIRED`: the row is hidden until the next run, and all earlier results are void;
+- `ROLLBACK`: the run was a rollback, to the run in the result;
 - `MOVED`: the host, or else the playbook, has the new name in the result.
 
 These are about a playbook, and have no host:
@@ -52,6 +53,7 @@ START, RUN, SUCCESS, FAILURE, ERROR, CHECK = "start", "run", "success", "failure
 DRIFT, HANDLER, UPDATE, IDLE, RETIRED, MOVED = "drift", "handler ", "update", "idle", "retired", "moved"
 UNDO, PROBE, SELECTS, EXPECTS, STACK, SHARED = "undo", "probe", "selects", "expects", "stack", "shared"
 DRIFTED, IN_LOOP, UNDOING, LOGIN = "drifted ", "item", "undoing ", "login"
+ROLLBACK = "rollback"
 NOT_REACHED, UNREAD = "not reached", "unread source"
 _BAD_RESULTS = ("unreachable", "failed", "interrupted")
 _STAGES = (BEGUN, INTENDED, UNTOLD, REVERTED, FINISHED, WITHDRAWN)

@@ -18,6 +18,7 @@ from pyplay.run.history.findings import (
     NOT_REACHED,
     PROBE,
     RETIRED,
+    ROLLBACK,
     RUN,
     START,
     SUCCESS,
@@ -155,6 +156,7 @@ def row_document(
         result = "retired" if retired else "never"
     is_undone = undo and last and undo["id"] == last["id"]
     is_deployed = last and (result != "reverted" or is_undone)
+    rollback = aspects.get(ROLLBACK)
     conditions = {
         "unreachable": (unprobed and not is_unread) or refused,
         **({failure["result"]: True} if failure and is_undone else {}),
@@ -170,6 +172,7 @@ def row_document(
         "states": [state for state in STATES if conditions.get(state)] or ["ok"],
         "last_run": last and run_document(last),
         "last_success": success and run_document(success),
+        "rolled_back_to": rollback["result"] if rollback and last and rollback["id"] == last["id"] else None,
         "confirmed": _timestamp(confirmed) if confirmed else None,
         "error": error and run_document(error),
         "cause": unmended and causes.of(unmended["id"], unmended["host"]),

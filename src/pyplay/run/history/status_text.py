@@ -101,6 +101,8 @@ def notes(row: Document) -> Iterator[str]:
     """Yield what is outstanding on the host of `row`."""
     if "unfinished" in row["states"]:
         yield _unfinished_note(row["last_run"] or {})
+    if row["rolled_back_to"]:
+        yield f"rollback to run {row['rolled_back_to']}"
     if row["cause"]:
         yield _cause_note(row)
     if row["locked_out"]:

@@ -205,12 +205,13 @@ class _WatchedRun:
         request, defaults = self._project.request, RunRequest().options()
         options = {name: value for name, value in request.options().items() if value not in (defaults[name], [])}
         arguments = request.playbooks or filter(None, [request.pattern])
-        is_stored = self._words and self._kind in ("apply", "resume")
+        is_stored = self._words and (self._kind in ("apply", "resume") or self._project.restored)
         words = self._words or [*([] if self._kind == "run" else [self._kind]), *arguments]
         try:
             directory = Path.cwd()
         except OSError:
             directory = Path("/")
+        checkout = (directory / request.playbooks[0]).parent if request.playbooks else directory
         actor, job = ci_job(os.environ)
         return RunHead(
             id=self._project.run_id,
@@ -219,7 +220,7 @@ class _WatchedRun:
             playbooks=request.playbooks,
             directory=str(directory),
             user=actor or who_am_i(),
-            revision=git_revision((directory / request.playbooks[0]).parent if request.playbooks else directory),
+            revision=self._project.restored[1] if self._project.restored else git_revision(checkout),
             check_mode=request.check or self._kind == "drift",
             is_plan=request.planning,
             began=self._began,

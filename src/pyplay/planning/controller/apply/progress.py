@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.plan.model.removals import Removal
     from pyplay.plan.model.steps import Plan
     from pyplay.planning.controller.apply.apply_observer import ApplyObserver
+    from pyplay.planning.controller.apply.revisions import Returning, Supplied
     from pyplay.planning.controller.apply.stale_plan import ApplyRecording
     from pyplay.recording.controller.recorded_runs import Recording
     from pyplay.run.console import Console
@@ -53,6 +54,9 @@ class ApplyProgress(RunProgress):
         has_run_all_tasks: Whether nothing has failed, except for the handlers of the `retried` hosts.
         removed: The removals that have been made, once the feature `Removals` has ended.
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
+        source: Where the apply's revision comes from. None if it stores none.
+        unreverted: In a rollback, the hosts that have missed a revert.
+        way_back: The line of the summary that suggests a rollback or an undo, if any.
     """
 
     def __init__(
@@ -64,6 +68,7 @@ class ApplyProgress(RunProgress):
         *,
         guard: LoginGuard,
         recording: Recording | None,
+        source: Supplied | Returning | None = None,
     ) -> None:
         self.pending = ApplyTracker(project, console, playbooks, observer, recording)
         super().__init__(self.pending, playbooks)
@@ -73,6 +78,7 @@ class ApplyProgress(RunProgress):
         self.plan = observer.plan
         self.observer = observer
         self.guard = guard
+        self.source = source
         self.is_partial = bool(restricting_option(project))
 
         self.code = 0
@@ -81,6 +87,8 @@ class ApplyProgress(RunProgress):
         self.succeeded: list[str] = []
         self.retried: Collection[str] = ()
         self.has_run_all_tasks = False
+        self.unreverted: set[str] = set()
+        self.way_back = ""
         self.removed: list[Removal] = []
         self.before_disconnecting: Callable[[LastingRun], None] | None = None
 

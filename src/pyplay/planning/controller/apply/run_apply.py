@@ -17,6 +17,7 @@ from pyplay.planning.controller.apply import features
 from pyplay.planning.controller.apply.apply_observer import ApplyObserver
 from pyplay.planning.controller.apply.progress import ApplyFeature, ApplyProgress
 from pyplay.planning.controller.apply.removals import Removals, hosts_to_retry, hosts_with_removals
+from pyplay.planning.controller.apply.revisions import Returning, Revisions, RollbackRemovals, Supplied
 from pyplay.planning.controller.apply.stale_plan import record_apply
 from pyplay.planning.controller.apply.summary import write_summary
 from pyplay.planning.worker.apply.apply_mode import ApplyMode
@@ -50,6 +51,7 @@ FEATURES: Sequence[type[ApplyFeature]] = (
     features.Triggers,
     features.Readings,
     features.HostRecords,
+    Revisions,
 )
 
 
@@ -64,22 +66,23 @@ def apply_plan(
     locks: Locks | None = None,
     inputs: str,
     fingerprint: str = "",
+    source: Supplied | Returning | None = None,
 ) -> int:
     """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does.
 
     `inputs` is the digest of the plan's inputs. A plan from a file has a `fingerprint`, by which the ledger lets it be
-    applied only once.
+    applied only once. `source` says where its revision comes from.
     """
     _announce_to_history(console, plan, options)
     observer = ApplyObserver(plan, project.store, options)
     with record_apply(project, plan, locks, inputs=inputs, fingerprint=fingerprint) as recording:
         note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
-        apply = ApplyProgress(project, console, playbooks, observer, guard=guard, recording=recording)
+        apply = ApplyProgress(project, console, playbooks, observer, guard=guard, recording=recording, source=source)
         attached = _attach_features(apply, recording) if recording else []
         _run_tasks(apply, options, recording, attached)
         for feature in attached:
             feature.tasks_ended()
-        write_summary(project, console, observer, apply.code, recording)
+        write_summary(project, console, observer, apply.code, recording, apply.way_back)
         _end_pending_work(apply)
         for feature in attached:
             feature.end()
@@ -106,7 +109,8 @@ def _conclude_history(apply: ApplyProgress) -> None:
 
 def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[ApplyFeature]:
     """Connect the ledger's recorder and the `FEATURES` to `apply`, and return the features after they have begun."""
-    attached = [feature(apply, recording) for feature in FEATURES]
+    replaced = {Removals: RollbackRemovals} if isinstance(apply.source, Returning) else {}
+    attached = [replaced.get(feature, feature)(apply, recording) for feature in FEATURES]
     recorder = recording.recorder
     recorder.result_listeners = [feature.result_received for feature in attached]
     # After a crash, an open intent also stands for its task's handlers. So those must be saved before it is closed.

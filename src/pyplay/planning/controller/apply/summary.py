@@ -38,11 +38,18 @@ _CHANGES_BY_VERB = {
 
 
 def write_summary(
-    project: Project, console: Console, observer: ApplyObserver, code: int, recording: Recording | None = None
+    project: Project,
+    console: Console,
+    observer: ApplyObserver,
+    code: int,
+    recording: Recording | None = None,
+    way_back: str = "",
 ) -> None:
-    """Print the summary of an apply whose tasks ended with `code`."""
+    """Print the summary of an apply whose tasks ended with `code`. `way_back` suggests how to take it back."""
     if recording is not None and (recording.recorder.changed or recording.recorder.has_observed_files):
         console.write_note(f"Recorded as run {recording.run}.\n")
+    if way_back:
+        console.write_note(one_line(way_back) + "\n")
     advice = _advice_lines(project, observer) if observer.contradicted else ()
     lines = (*_contradiction_lines(observer), *advice, *_summary_lines(observer, code))
     console.write_note("".join(one_line(project.secrets.mask(line)) + "\n" for line in lines))

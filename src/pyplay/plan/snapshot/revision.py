@@ -1,0 +1,171 @@
+"""A *revision* is what the user supplied to an apply: the part of its snapshot that a rollback needs.
+
+It has the project's files, the environment variables that were read, the answers to prompts, and the options. Whatever
+describes the world is left out, and so is read again: facts, lookups, dynamic inventories, and files elsewhere on the
+controller, such as a certificate that is renewed there.
+"""
+
+# ruff: noqa: PTH118, PTH120  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.plan.model.codec import decode, encode
+from pyplay.plan.model.snapshot import CONTENT, OF_PATHS, STAT, VARIABLE, FileStatus, LargeFile, Snapshot, records_of
+from pyplay.plan.snapshot.recorder import Recorder
+from pyplay.plan.snapshot.replay import Replay
+from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
+from pyplay.plan.snapshot.supplied import inputs_digest
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.plan.model.records import Proposal
+    from pyplay.run.project import Project
+
+_DECIDING = ("connection", "user", "become", "become_user", "become_method", "force_handlers")
+"""With the playbooks, the inventory and `-e`, these options tell one revision from another."""
+_FILE_OPTIONS = ("private_key", "connection_password_file", "become_password_file", "vault_password_file", "vault_id")
+_PATH_OPTIONS = ("playbooks", "inventory", "extra_vars", "module_path", *_FILE_OPTIONS)
+_ACCESS = ("forks", "timeout", "executor", "ssh_common_args", "ssh_extra_args", "sftp_extra_args", "scp_extra_args")
+_OPTIONS = (*_DECIDING, *_PATH_OPTIONS, *_ACCESS, "ask_pass", "ask_become_pass", "ask_vault_pass", "stack")
+
+
+class Revision(NamedTuple):
+    """`root` is the project's directory, and `top` that of the repository around it, or else the same."""
+
+    options: Mapping[str, Any]
+    snapshot: Snapshot
+    root: str
+    top: str
+
+    @classmethod
+    def of(cls, proposal: Proposal, project: Project, root: str) -> Revision:
+        """Return the revision from which `proposal` was made."""
+        snapshot = proposal.snapshot
+        top = next((str(each) for each in (Path(root), *Path(root).parents) if os.path.lexists(each / ".git")), root)
+        named = (
+            *(base for files in project.inventory.vars_files for base in _vars_directories(files.basedir)),
+            *project.options.inventory_sources,
+            *(text[1:] for text in project.request.extra_vars if text.startswith("@")),
+            *filter(None, [project.settings.config_file]),
+        )
+        places = (top, *snapshot.projects, *snapshot.roles, *named)
+        prefixes = tuple(os.path.join(os.path.normpath(os.path.join(snapshot.directory, each)), "") for each in places)
+
+        def is_supplied(key: str) -> bool:
+            kind, _, subject = key.partition(" ")
+            if kind in OF_PATHS:
+                return f"{os.path.normpath(subject)}/".startswith(prefixes)
+            return kind == "prompt" or (kind == VARIABLE and subject != "HOME")
+
+        records = {key: record for key, record in snapshot.records.items() if is_supplied(key)}
+        options = {name: proposal.options[name] for name in _OPTIONS if name in proposal.options}
+        return cls(options, replace(snapshot, records=records, secrets=()), root, top)
+
+    def identity(self, proposal: Proposal) -> list[Any]:
+        """Return what is equal for equal revisions, in any checkout. It must be stored only as a keyed digest."""
+        records = self.snapshot.records
+        statuses = ((path, records.get(f"{STAT} {path}")) for path, _ in records_of(records, CONTENT))
+        programs = (path for path, status in statuses if isinstance(status, FileStatus) and status.st_mode & 0o100)
+        return [
+            inputs_digest(replace(proposal, snapshot=self.snapshot)),
+            sorted(os.path.relpath(path, self.root) for path in programs if path.startswith(self.top)),
+            sorted((os.path.relpath(path, self.root), str(link)) for path, link in records_of(records, "readlink")),
+            [source for source in self.options["inventory"] if "," in source],
+            [self.options.get(name) for name in _DECIDING],
+        ]
+
+    def packed(self) -> tuple[str, dict[str, bytes]]:
+        """Return the manifest and the files, for `ledger.revisions`."""
+        files = {key: record for key, record in self.snapshot.records.items() if isinstance(record, bytes)}
+        others = {key: record for key, record in self.snapshot.records.items() if key not in files}
+        return encode(tuple(self._replace(snapshot=replace(self.snapshot, records=others)))), files
+
+    @classmethod
+    def unpacked(cls, manifest: str, files: Mapping[str, bytes]) -> Revision:
+        """Return the revision that was `packed`."""
+        options, snapshot, root, top = decode(manifest)
+        return cls(options, replace(snapshot, records={**snapshot.records, **files}), root, top)
+
+    def moved_to(self, root: str) -> Revision:
+        """Return the revision as if it had been checked out with its project at `root`."""
+
+        def moved(path: Any) -> Any:
+            if not (isinstance(path, str) and f"{path}/".startswith(os.path.join(self.top, ""))):
+                return path
+            if f"{path}/".startswith(f"{self.root}/"):  # records are found by the exact spelling of their paths
+                return root + path.removeprefix(self.root)
+            return os.path.normpath(os.path.join(root, os.path.relpath(path, self.root)))
+
+        old = self.snapshot
+
+        def moved_option(value: Any) -> Any:
+            if value.__class__ in (list, tuple):
+                return tuple(map(moved_option, value))
+            label, at, path = value.rpartition("@") if isinstance(value, str) else ("", "", value)
+            if isinstance(path, str) and path.startswith("../") and (at or "=" not in path):
+                absolute = os.path.normpath(os.path.join(old.directory, path))
+                path = absolute if moved(absolute) == absolute else path  # it has not moved along
+            return label + at + moved(path) if isinstance(path, str) else path
+
+        if root == self.root:
+            return self
+        records: dict[str, Any] = {}
+        for key, record in old.records.items():
+            kind, _, subject = key.partition(" ")
+            records[f"{kind} {moved(subject)}"] = moved(record) if kind in ("realpath", VARIABLE) else record
+        projects, roles = tuple(map(moved, old.projects)), tuple(map(moved, old.roles))
+        snapshot = replace(old, directory=moved(old.directory), records=records, projects=projects, roles=roles)
+        options = {name: moved_option(each) if name in _PATH_OPTIONS else each for name, each in self.options.items()}
+        return Revision(options, snapshot, root, moved(self.top))
+
+    @property
+    def files(self) -> dict[str, bytes]:
+        """The contents of the files in the repository, by path."""
+        contents = records_of(self.snapshot.records, CONTENT)
+        return {path: data for path, data in contents if isinstance(data, bytes) and path.startswith(f"{self.top}/")}
+
+    def is_checked_out(self, options: Mapping[str, Any]) -> bool:
+        """Whether a plan with `options` gets this revision's files, extra variables and environment."""
+        variables = records_of(self.snapshot.records, VARIABLE)
+        try:
+            return (
+                list(options["extra_vars"]) == list(self.options["extra_vars"])
+                and all(os.environ.get(name) == value for name, value in variables if value is not None)
+                and all(Path(path).read_bytes() == content for path, content in self.files.items())
+            )
+        except OSError:
+            return False
+
+
+def _vars_directories(basedir: str) -> tuple[str, str]:
+    return os.path.join(basedir, "group_vars"), os.path.join(basedir, "host_vars")
+
+
+class RevisionRecorder(Recorder):
+    """Records a plan that reads the `snapshot` of a revision in place of the checkout.
+
+    As in the apply of a saved plan, a file of the project that the snapshot lacks is read only if it is older than
+    that. Raises AuthorError if a file that was too large to store has changed.
+    """
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        super().__init__()
+        self._replay = Replay(snapshot, writes_here=False)
+        self.records.update({key: each for key, each in snapshot.records.items() if not isinstance(each, LargeFile)})
+
+    def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        return super()._of_path(kind, path, lambda path: self._replay.query_path(function, path))
+
+    def _read(self, path: str) -> bytes | LargeFile:
+        content = self._replay.content(path)
+        return content if isinstance(content, bytes) else super()._read(path)
+
+    def _variable(self, name: str) -> str | None:
+        value = super()._variable(name)
+        return value if CURRENT.get() in (LIVE, NESTED) else self.records[f"{VARIABLE} {name}"] or value

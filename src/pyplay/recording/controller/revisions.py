@@ -1,0 +1,116 @@
+"""Which revision each apply of a stack has had, and to which one a rollback returns.
+
+The records of the runs name their revisions, and `ledger.revisions` has the files. A rollback is an apply whose record
+names the run that it `rolls_back_to`.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.documents import MOVES
+from pyplay.ledger.moves import Move, apply_moves
+from pyplay.ledger.revisions import drop_revisions
+from pyplay.ledger.runs import RunRecord, read_runs
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.ledger.store.sql import Ledger
+
+KEPT_REVISIONS = 20
+"""How many revisions of each stack are kept. The newest one that has succeeded is kept in any case."""
+
+
+def runs_by_stack(ledger: Ledger) -> dict[str, list[RunRecord]]:
+    """Return the runs that have recorded their changes, oldest first, with the names that stacks and hosts have now."""
+    renamings = ledger.documents(MOVES)
+    stacks: dict[str, list[RunRecord]] = {}
+    for run in read_runs(ledger):
+        if run.operation in ("apply", "run"):
+            moves = [Move(*move) for later in renamings if later.name > run.name for move in later.body]
+            renamed = _renamed(run, moves) if moves else run
+            stacks.setdefault(renamed.stack, []).append(renamed)
+    return stacks
+
+
+def _renamed(run: RunRecord, moves: Sequence[Move]) -> RunRecord:
+    return replace(
+        run,
+        stack=apply_moves(run.stack, "stack", moves),
+        seen={apply_moves(host, "host", moves): count for host, count in run.seen.items()},
+        incomplete=[apply_moves(host, "host", moves) for host in run.incomplete],
+    )
+
+
+def expire_revisions(ledger: Ledger, stack: str) -> None:
+    """Delete the old revisions of `stack`. Raises LedgerError."""
+    runs = [run for run in reversed(runs_by_stack(ledger).get(stack, ())) if run.revision]
+    last_good = next((run.revision for run in runs if run.succeeded), "")
+    drop_revisions(ledger, set([*dict.fromkeys(run.revision for run in runs)][KEPT_REVISIONS:]) - {last_good})
+
+
+class Target(NamedTuple):
+    """The apply `run` to which a rollback returns, among the `runs` of its stack."""
+
+    run: RunRecord
+    runs: Sequence[RunRecord]
+
+    @property
+    def later(self) -> list[RunRecord]:
+        """The runs that have followed it."""
+        return [run for run in self.runs if run.name > self.run.name]
+
+    def reached_hosts(self) -> set[str]:
+        """Return the hosts that a later run has reached. After a crash, those are all that it was meant for."""
+        return {host for run in self.later for host in (run.seen if run.ended else run.incomplete)}
+
+    def pending_hosts(self) -> set[str]:
+        """Return those of the `reached_hosts` that have not completed the target's revision since."""
+        pending: set[str] = set()
+        for run in self.later:
+            pending.update(run.seen if run.ended else run.incomplete)
+            pending -= self._completed_in(run)
+        return pending
+
+    def _completed_in(self, run: RunRecord) -> set[str]:
+        is_same = run.revision == self.run.revision and run.selection in ({}, self.run.selection)
+        return set(run.seen).difference(run.incomplete) if is_same else set()
+
+    def baselines(self, hosts: Sequence[str]) -> dict[str, str]:
+        """Return for each host the run after which its changes are newer. `--limit` may have spread the revision."""
+        earlier = (run for run in self.runs if run.name <= self.run.name)
+        last = {host: run.name for run in earlier for host in self._completed_in(run)}
+        return {host: last.get(host, self.run.name) for host in hosts}
+
+
+def default_target(runs: Sequence[RunRecord]) -> Target | None:
+    """Return the last apply that succeeded with another revision than the newest of `runs`, and was not taken back.
+
+    If the newest is a rollback that some host still lacks, return its target again.
+    """
+    if not runs:
+        return None
+    current = runs[-1]
+    for run in runs:
+        if run.name == current.rolls_back_to and Target(run, runs).pending_hosts():
+            return Target(run, runs)
+    skipped_after = current.name  # a rollback has taken back the runs between it and its target
+    for run in reversed(runs):
+        if run.name > skipped_after:
+            continue
+        # An apply with `--tags` says nothing about the tasks that it has not run.
+        is_good = run.succeeded and not run.undone and run.selection in ({}, current.selection)
+        if is_good and run.revision != current.revision:
+            return Target(run, runs)
+        skipped_after = run.rolls_back_to or skipped_after
+    return None
+
+
+def rolled_back(runs: Sequence[RunRecord]) -> RunRecord | None:
+    """If the newest of `runs` is a rollback, return the apply that it has taken back."""
+    if not (runs and runs[-1].rolls_back_to):
+        return None
+    later = (run for run in reversed(runs) if run.name > runs[-1].rolls_back_to)
+    return next((run for run in later if run.revision not in ("", runs[-1].revision)), None)

@@ -1,0 +1,244 @@
+"""Add to the plan of a rollback the removals that revert what newer revisions have added.
+
+They take the place of the plan's orphans, and are carried out as a prune is. But a broken drop-in would fail the tasks
+of the good revision, so each host gets them first: in its own batch, once the `pre_tasks` have drained it.
+
+The plan probes the hosts before that. So `mark_plays` gives it a command at that point, after which it takes nothing
+for certain. The apply has no such task.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.text import Trusted
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.model import Block
+from pyplay.ledger.model import Ownership
+from pyplay.plan.model.basis import planned_hosts
+from pyplay.plan.model.removals import Disposition, Removal, by_machine
+from pyplay.plan.model.reports import key_of
+from pyplay.plan.model.steps import WHOLE_TASK
+from pyplay.recording.worker.protection import check_removals
+from pyplay.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.removal.common.dispositions import describe
+from pyplay.removal.common.order import Graph
+from pyplay.removal.execute.actions import with_actions
+from pyplay.removal.execute.notifying import read_by_handlers, with_handlers
+from pyplay.removal.execute.outcomes import without_claims
+from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.remover import Remover
+from pyplay.removal.undo.newer_runs import NewerRuns
+from pyplay.removal.undo.undoing import not_undone
+from pyplay.report.shown import join_names
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.plan.model.steps import Plan
+    from pyplay.recording.controller.revisions import Target
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+
+_MARKER = "Revert what newer revisions added"
+_IN_USE_UNTIL_RESTART = ("user", "group", "mount")
+
+
+class Reverts:
+    """What the rollback to `target` reverts on `hosts`.
+
+    Attributes:
+        remaining: Once the plan is made, a line for all that stays of the newer revisions.
+        late: The resources that go only at the end of their batch, because a running service or a handler needs them.
+    """
+
+    def __init__(self, ledger: Ledger, target: Target, hosts: Sequence[str], *, with_data: bool) -> None:
+        self._ledger, self._target, self._with_data = ledger, target, with_data
+        self._baselines = target.baselines(hosts)
+        self._newer = NewerRuns(ledger, target.runs, self._baselines)
+        self._markers: set[str] = set()
+        self.remaining: list[str] = []
+        self.late: set[Key] = set()
+
+    def mark_plays(self, project: Project) -> None:
+        """Give the loaded plays a task that stands for the reverts."""
+        plays, claims = list(project.loader.plays.values()), self._newer.added.values()
+        elsewhere = {each.host for each in claims if not any(_is_in(each, play.address) for play in plays)}
+        for play in plays:
+            if hosts := sorted(elsewhere.union(claim.host for claim in claims if _is_in(claim, play.address))):
+                when = (Trusted("inventory_hostname in reverted_hosts", play.origin),)
+                fields = {"name": _MARKER, "when": when, "vars": {"reverted_hosts": hosts}, "tags": ("always",)}
+                task = project.loader.make_task(play, "ansible.builtin.command", {"cmd": "true"}, **fields)
+                play.pre_tasks = [*play.pre_tasks, Block(tasks=[task])]
+                self._markers.add(task.address)
+
+    def added_to(self, plan: Plan, project: Project, console: Console) -> Plan:
+        """Return `plan` with the reverts, which are probed on the hosts. Raises AuthorError."""
+        hosts = {
+            name: replace(host, steps=tuple(step for step in host.steps if step.address not in self._markers))
+            for name, host in plan.hosts.items()
+        }
+        plan = replace(plan, hosts=hosts)
+        planned = _Planned(plan, project)
+        remover = Remover(project, console, self._ledger)
+        removals: Sequence[Removal] = list(self._decided(remover, planned))
+        removals = remover.spare_shared(removals, plan, plan.ledger and plan.ledger.machines)
+        schedule = Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
+        removals = remover.spare_replicated(removals, lambda: schedule, plan)
+        removals = self._newer.completed(probe(remover, removals, diff=project.options.diff))
+        removals = with_handlers(project, {name: host.plays for name, host in hosts.items()}, removals)
+        removals = self._with_plays(plan, schedule, with_actions(removals))
+        actions = (each for scope in list(self._newer.scopes) for each in self._newer.actions_in(scope))
+        dropped = not_undone([each for each in actions if planned.lacks_action(each.claim)])
+        self.remaining = [*self._remaining_lines([*not_undone(removals), *dropped]), *self._doubts(plan, project)]
+        removals = [*self._with_own_entries(removals), *self._newer.with_observed_files(dropped)]
+        keys = {removal.key for removal in removals}
+        released = [each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE]
+        removals += (each for each in (*released, *self._only_found(planned)) if each.key not in keys)
+        notes = ["Each host is reverted in its own batch, after its pre_tasks."] * any(
+            each.changes for each in removals
+        )
+        orphans = replace(plan.orphans, removals=tuple(removals), prunes=True, notes=(*notes, *self.remaining))
+        return replace(plan, orphans=orphans)
+
+    def _decided(self, remover: Remover, planned: _Planned) -> Iterator[Removal]:
+        newer = self._newer
+        managed = {key for key in newer.added if key in planned.resources}
+        for key, claim in list(newer.added.items()):
+            had_task = newer.scopes[key.scope][key][0].previous is not None
+            is_undecided = key not in managed and had_task and planned.is_undecided(claim)
+            was_created = newer.scopes[key.scope][key][0].before is None
+            if claim.host not in planned.hosts or is_undecided or (key in managed and was_created):
+                del newer.added[key]
+        for scope in sorted({key.scope for key in newer.added}):
+            entries = newer.entries(scope)
+            for removal in newer.decide(scope, entries, remover.rule, with_data=self._with_data):
+                if removal.key in managed:
+                    yield from self._of_attributes(removal, planned.resources[removal.key])
+                elif removal.changes and any(check_removals([removal], entries, "rollback")):
+                    yield replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")
+                else:
+                    yield removal
+
+    def _of_attributes(self, removal: Removal, wanted: Sequence[Resource]) -> Iterator[Removal]:
+        """Yield `removal`, reduced to the attributes that the revision's tasks would leave as they are, if any."""
+        former, applied = removal.entry.original or {}, removal.entry.attributes or {}
+        left = {name: value for name, value in former.items() if applied.get(name, value) != value}
+        for each in wanted:
+            after, before = each.after or {}, each.before or {}
+            own = {*each.unknown, *(each.wanted or ()), *(name for name in after if after[name] != before.get(name))}
+            left = {name: value for name, value in left.items() if name not in own and each.after is not None}
+        if left:
+            self._newer.attribute_only.add(removal.key)
+            keeps_content = removal.key.kind == "path" and "content" not in left
+            yield replace(removal, former={**applied, **left}, kept=() if keeps_content else removal.kept)
+
+    def _with_plays(self, plan: Plan, schedule: Schedule, removals: Sequence[Removal]) -> list[Removal]:
+        """Give each of `removals` the play in whose batch it is made: its own, unless it has to wait for a later one."""
+        plays: dict[Key, str] = {}
+        changing = [removal for removal in removals if removal.changes]
+        for removal in changing:
+            of_host = plan.hosts[removal.claim.host].plays if removal.claim.host in plan.hosts else ()
+            own = (play for play in of_host if _is_in(removal.claim, play))
+            rolling = (play for play in of_host if schedule.rollout_at(play).is_rolling)
+            plays[removal.key] = next(iter((*own, *rolling, *of_host)), "")
+        self.late = read_by_handlers(changing) | {
+            each.key for each in changing if each.key.kind in _IN_USE_UNTIL_RESTART and not each.former
+        }
+        for group in by_machine(changing).values():
+            order = plan.hosts[group[0].claim.host].plays if group[0].claim.host in plan.hosts else ()
+            for play in reversed(order):
+                for is_late in (True, False):
+                    graph = Graph(group)
+                    for removal in group:
+                        if plays[removal.key] == play and (removal.key in self.late) == is_late:
+                            graph.hold_up(removal)
+                    for key in (each.key for each in group if graph.waits_for(each)):
+                        if plays[key] in order[: order.index(play) + 1]:
+                            plays[key] = play
+                            self.late.update([key] * is_late)
+        return [replace(removal, rolling_play=plays.get(removal.key, "")) for removal in removals]
+
+    def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
+        """Yield `removals` with what the ledger says of their past. A prune checks that, and an undo restores it."""
+        entries = {scope: self._ledger.entries(scope) for scope in {removal.key.scope for removal in removals}}
+        for removal in removals:
+            own = entries[removal.key.scope].get(removal.key, removal.entry)
+            yield replace(removal, entry=replace(own, attributes=removal.entry.attributes))
+
+    def _only_found(self, planned: _Planned) -> Iterator[Removal]:
+        """Yield the removals that forget the resources which only the newer runs have claimed, without a change."""
+        for scope in self._ledger.scopes(self._target.run.stack):
+            entries = self._ledger.entries(scope) if scope in planned.scopes else {}
+            for key, entry in entries.items():
+                is_new = entry.claims and all(
+                    claim.run in self._newer.names and claim.host in planned.hosts and not planned.is_undecided(claim)
+                    for claim in entry.claims
+                )
+                if is_new and entry.ownership is Ownership.OBSERVED and key not in planned.resources:
+                    reason = "only a newer revision declared it, and did not change it"
+                    yield Removal(entry=entry, claims=entry.claims, disposition=Disposition.FORGET, reason=reason)
+
+    def entry_after(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
+        """Return `entry` as it is after `removal`."""
+        is_reverted = removal.key in self._newer.added and (removal.changes or removal.gone)
+        return self._newer.entry_after_undo(entry, removal) if is_reverted else without_claims(entry, removal)
+
+    def _remaining_lines(self, left: Sequence[Removal]) -> Iterator[str]:
+        hosts: dict[str, list[str]] = {}
+        for each in left:
+            name = f"the task '{each.claim.shown_name}'" if each.is_action else describe(each.entry)
+            hosts.setdefault(name, []).append(each.key.scope if each.machine != "localhost" else each.claim.host)
+        for name, scopes in hosts.items():
+            yield f"Not rolled back on {join_names(sorted(set(scopes)))}: {name}."
+
+    def _doubts(self, plan: Plan, project: Project) -> Iterator[str]:
+        """Yield a line for each reason why more may remain than the ledger lists."""
+        if expired := [run.name for run in self._target.runs if run.trimmed and run.name in self._newer.names]:
+            yield f"Not rolled back: what {join_names(expired)} added, because that undo data has expired."
+        unknown = [host for host in self._baselines if not project.inventory.get_host(host) and host not in plan.hosts]
+        if unknown:
+            yield f"Not rolled back: {join_names(unknown)}, which the revision's inventory does not have."
+        steps = (step for _, host in planned_hosts(plan) for step in host.steps)
+        if names := sorted({f"'{step.name}'" for step in steps if step.transfer and step.transfer.source}):
+            yield f"Not rolled back: what {join_names(names)} sends, because rsync reads the files as they are now."
+
+
+def _is_in(claim: Claim, play: str) -> bool:
+    return Address(claim.address).is_inside(play)
+
+
+class _Planned:
+    """What the steps of `plan` manage and run."""
+
+    def __init__(self, plan: Plan, project: Project) -> None:
+        self.hosts = dict(planned_hosts(plan))
+        self.resources: dict[Key, list[Resource]] = {}
+        self._items: set[tuple[str, str, str | None]] = set()  # by host, task and loop item; None stands for all items
+        self._undecided: set[tuple[str, str]] = set()
+        self._handlers = {stable_address(task.address) for task in project.loader.tasks.values()}
+        for name, host in self.hosts.items():
+            for step in host.steps:
+                for resource in (*step.managed, *(each for each in step.outlook.preview if not each.implied)):
+                    self.resources.setdefault(key_of(name, step, resource), []).append(resource)
+                address = stable_address(step.address)
+                self._items.add((name, address, None if step.item == WHOLE_TASK else step.key))
+                if step.is_uncertain:
+                    self._undecided.add((name, address))
+        self.scopes: Mapping[str, object] = self.hosts | dict.fromkeys(key.scope for key in self.resources)
+
+    def is_undecided(self, claim: Claim) -> bool:
+        """Whether the plan cannot tell what the task of `claim`, or the include around it, manages."""
+        return any((claim.host, stable_address(each)) in self._undecided for each in Address(claim.address).lineage())
+
+    def lacks_action(self, claim: Claim) -> bool:
+        """Whether only a newer revision runs the action of `claim`."""
+        address = stable_address(claim.address)
+        if claim.handler:
+            return claim.host in self.hosts and address not in self._handlers
+        is_run = any((claim.host, address, item) in self._items for item in (claim.item, None))
+        return claim.host in self.hosts and not is_run

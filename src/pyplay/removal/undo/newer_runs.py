@@ -1,0 +1,82 @@
+"""Work out what a rollback has to revert, because the tasks of its revision will not.
+
+The runs since that revision are undone as if they were one, and by the same rules. But of their changes, only those
+count that the revision does not manage: a resource that they have added, or an attribute that only they have set.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.model import ACTION
+from pyplay.ledger.moves import move_change
+from pyplay.ledger.runs import moves_since
+from pyplay.removal.undo.undoing import RunUndo, changes_among
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.plan.model.removals import Removal
+
+
+class NewerRuns(RunUndo):
+    """The changes that `runs` have made for each host in `baselines`, after the run that is given there.
+
+    Attributes:
+        names: The names of those runs.
+        added: By resource that the revision may not set back, the claim of the task that first changed it.
+        attribute_only: The resources that keep their claims, because only some of their attributes are reverted.
+    """
+
+    def __init__(self, ledger: Ledger, runs: Sequence[RunRecord], baselines: Mapping[str, str]) -> None:
+        self.names = [run.name for run in runs if run.name > min(baselines.values())]
+        super().__init__(ledger, self.names[0], self._records(ledger, baselines))
+        self.attribute_only: set[Key] = set()
+        self.added: dict[Key, Claim] = {}
+        for in_scope in self.scopes.values():
+            for key, records in in_scope.items():
+                changes = changes_among(records)
+                if key.kind != ACTION and changes and not changes[-1].is_removal and _may_be_added(changes):
+                    self.added[key] = changes[0].entry.claims[0]
+
+    def _records(self, ledger: Ledger, baselines: Mapping[str, str]) -> Iterator[ChangeRecord]:
+        for name in self.names:
+            moves = moves_since(ledger, name)
+            for record in (move_change(record, moves) for record in ledger.changes(name)):
+                claims = record.entry.last_claims
+                if claims and baselines.get(claims[0].host, name) < name:
+                    yield record
+
+    def entries(self, scope: str) -> dict[Key, LedgerEntry]:
+        """Return the entries of `scope`, as if the first of the runs had made the changes of all."""
+        entries = self._ledger.entries(scope).items()
+        return {key: replace(entry, run=self._run) if entry.run in self.names else entry for key, entry in entries}
+
+    def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
+        return records[0].entry.key in self.added and super()._is_due(current, records)
+
+    def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
+        if removal is None and all(claim.run in self.names for claim in entry.claims):
+            return False  # the revision's own task sets it back, and has done without the added resources
+        return super()._stays(entry, removal)
+
+    def _releases(self, scope: str, entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
+        del scope, entries
+        return []  # the revision's tasks make their own claims again
+
+    def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
+        """Return `entry` as it is after `removal`."""
+        if entry.key in self.attribute_only:
+            return replace(entry, attributes=removal.former) if removal.changes else entry
+        return super().entry_after_undo(entry, removal)
+
+
+def _may_be_added(changes: Sequence[ChangeRecord]) -> bool:
+    """Whether `changes` have set something that their task did not manage before."""
+    earlier = changes[0].previous.claims if changes[0].previous else ()
+    watched = {name for claim in earlier for name in claim.watched}
+    return not earlier or any(not watched.issuperset(change.entry.claims[0].watched) for change in changes)
