@@ -309,3 +309,44 @@ def test_a_rolling_undo_leaves_the_fleet_as_it_was(pyplay, seed):
     assert (state(), drained) == (before, set())
     rows = json.loads(pyplay("status", "--json").out)["rows"]
     assert not [row for row in rows if row["pending_handlers"]]
+
+
+def lines_of(host):
+    files = (path for path in map(host.joinpath, ("conf", "made/for/lines", "known")) if path.exists())
+    return {str(path.relative_to(host)): (path.stat().st_mode, sorted(path.read_text().splitlines())) for path in files}
+
+
+@pytest.mark.parametrize("seed", seeds(range(6), 200))
+def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
+    def apply(tasks, *options, renames=()):
+        pyplay.write(project(tasks, renames))
+        done = pyplay("apply", "--auto-approve", *options, "site.yml")
+        assert done.code == 0, done
+
+    rng, host = random.Random(f"rollback {seed}"), pyplay.root / "host"
+    pyplay.write({f"host/{name}": text for name, text in THEIRS.items()} | {"tree/sub/a": "a", "tree/b": "b"})
+    for number in range(3):
+        (host / f"empty{number}").mkdir(0o710)
+        pyplay.write({f"release{number}/main": "x" * number})
+    pack(pyplay.root)
+    tasks = {kind: draw(rng) for kind in rng.sample(KINDS, 5)}
+    apply(tasks)
+    good, earlier = re.findall(r"\d{8}-\d{6}-\w+", pyplay("runs", "applied").out)[0], state_of(host)
+    lines, options = lines_of(host), [rng.choice([(), ("--prune", "--max-prune=0")]) for _ in range(rng.choice([1, 2]))]
+    for each in options:
+        tasks = edited(rng, tasks)
+        apply(tasks, *each, renames=draw_renames(rng))
+    between = state_of(host)
+
+    done = pyplay("rollback", good, "--auto-approve")
+    pyplay.write({"output": done.out + done.err})  # for whoever looks into a failure
+    after, named = state_of(host), re.findall(r"^Not rolled back on .*", done.out, re.MULTILINE)
+    differing = {name for name in earlier | after if earlier.get(name) != after.get(name)}
+    if any(options):  # the tasks make again what was pruned: a line at another place, a parent with another task's mode
+        differing -= {name for name, text in lines_of(host).items() if lines.get(name) == text}
+        differing -= {name for name in earlier.keys() & after.keys() if re.fullmatch(r"made(/in.)?", name)}
+    assert {name for name in differing if not any(f"{host}/{name}" in line for line in named)} == set(), done
+    assert done.code == (2 if named else 0), done
+    if after != between:
+        assert state_of(pyplay.root / "running") == after
+    assert (drift := pyplay("drift")).code == 0, drift.out

@@ -74,11 +74,15 @@ class ApplyRequest:
 
 
 class Rollback(NamedTuple):
-    """What makes a plan and apply a rollback. Its plan `reads` a revision. With `is_preview`, nothing is applied."""
+    """What makes a plan and apply a rollback. Its plan `reads` a revision. With `is_preview`, nothing is applied.
+
+    `earlier` is a project that has asked for the passwords already.
+    """
 
     reads: Recorder
     returning: Returning
     is_preview: bool
+    earlier: Project | None
 
 
 class Planned(NamedTuple):
@@ -283,7 +287,7 @@ def propose(
 
     reads = rollback.reads if rollback else recorder.Recorder()
     with reads.installed():
-        project, console = open_for_planning(request, caller)
+        project, console = open_for_planning(request, caller, earlier=rollback and rollback.earlier)
         reads.use_vault(project.vault)
         if watch is not None:
             watch(project, console)

@@ -78,12 +78,13 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         reads = _recorder_of(revision)
         with reads.installed():
             current = settings.changed(ledger_url=location) if settings.ledger_url else settings
-            caller = replace(caller, settings=_settings_of_revision(current))
-        request = _request(revision, target, given, caller)
+            settings = _settings_of_revision(current)
+        caller, request = replace(caller, settings=settings), _request(revision, target, given, settings)
+        earlier = None
         if own.limit and hosts:
             with _recorder_of(revision).installed():
-                inventory = open_quietly(request, replace(caller, zygote=None))[0].inventory
-                selected = select_names(inventory, ["all", "localhost"], limit=own.limit)
+                earlier, _ = open_quietly(request, caller)
+                selected = select_names(earlier.inventory, ["all", "localhost"], limit=own.limit)
             hosts = sorted(set(hosts).intersection(selected))
         if not hosts:
             write_err(f"Nothing to roll back: no selected host has had another revision since run {target.run.name}.\n")
@@ -93,7 +94,7 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         write_err(one_line(f"Rolling {run.stack} back to run {run.name}{commit} on {join_names(hosts)}.") + "\n")
         reverts = Reverts(ledger, target, hosts, with_data=own.with_data)
         request = replace(request, limit=HostNames(",".join(hosts)))
-        how = Rollback(reads, Returning(run, reverts), is_preview=own.check)
+        how = Rollback(reads, Returning(run, reverts), is_preview=own.check, earlier=earlier)
         code = _plan_and_apply(request, how, caller, revision, auto_approve=auto_approve)
         if code and not own.check:
             _name_pending(ledger, target, hosts)
@@ -206,7 +207,7 @@ def _if_present(path: str | None) -> str | None:
     return path if path and (path == "-" or os.path.exists(os.path.expanduser(path))) else None  # noqa: PTH110, PTH111
 
 
-def _request(revision: Revision, target: Target, given: Mapping[str, Any], caller: Caller) -> RunRequest:
+def _request(revision: Revision, target: Target, given: Mapping[str, Any], settings: Settings) -> RunRequest:
     """Return the revision's options, with those that are `given`. A CI job's password files have gone with it."""
     saved = {**revision.options, **target.run.selection}
     for name in ("private_key", "connection_password_file", "become_password_file"):
@@ -214,6 +215,5 @@ def _request(revision: Revision, target: Target, given: Mapping[str, Any], calle
     saved["vault_password_file"] = tuple(filter(_if_present, saved["vault_password_file"]))
     saved["extra_vars"] = (*saved["extra_vars"], *given.get("extra_vars", ()))
     request = request_of(saved, {name: value for name, value in given.items() if name not in _NOT_OVERRIDES})
-    assert caller.settings is not None
-    is_default = not request.stack and default_stack(caller.settings, request.playbooks) == target.run.stack
+    is_default = not request.stack and default_stack(settings, request.playbooks) == target.run.stack
     return request if is_default else replace(request, stack=target.run.stack)

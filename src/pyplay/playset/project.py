@@ -240,8 +240,16 @@ class Project:
         )
         return ProcessJobs(setup, Children({**os.environ, "PYPLAY_WORKSPACE": self.ledger.workspace}), self.ledger)
 
+    def store_snapshots(self, playset: Playset) -> None:
+        """Store the files of the rollout's local playbooks in the ledger, so that any checkout can roll back."""
+        try:
+            self._snapshots(playset, self._repositories()).store(self.stores[playset.name].read())
+        except OSError as error:
+            hint = f"check the permissions of {self.directory}"
+            raise PlaysetError.of("playset-state", f"{playset.name}: {error!s:.300}", help=hint) from error
+
     def check_snapshot(self, playset: Playset, application: Application) -> None:
-        """Raise PlaysetError unless this checkout has the files of a revision, or git has them."""
+        """Raise PlaysetError unless this checkout, git or the ledger has the files of a revision."""
         if not application.commit:
             self._snapshots(playset, self._repositories()).restore(application)
 
@@ -344,7 +352,8 @@ class Project:
             ),
         ]
         excluded = {Path(os.path.realpath(file)) for file in files if file}
-        return Snapshots(self._private_directory / playset.name / "snapshots", self.path.parent, repositories, excluded)
+        directory = self._private_directory / playset.name / "snapshots"
+        return Snapshots(self.ledger, directory, self.path.parent, repositories, excluded)
 
 
 def _token_files(value: Any) -> list[str]:

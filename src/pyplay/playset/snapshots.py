@@ -1,12 +1,14 @@
 """Snapshots: copies of a playbook's files, stored under their hash.
 
 A rollout can take hours. Playbooks therefore run from a snapshot, so that every step uses the same files even if the
-originals change in the meantime. A *spec* is the rendered template of one application.
+originals change in the meantime. The directories are only a cache: git has the files of a commit, and the ledger has
+those of a local playbook, among its revisions. A *spec* is the rendered template of one application.
 """
 
 from __future__ import annotations
 
 import hashlib
+import json
 import os
 import shutil
 import tempfile
@@ -15,16 +17,20 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.lfs import find_pointer
+from pyplay.ledger.documents import REVISION
+from pyplay.ledger.revisions import drop_revisions, load_revision, save_revision
 from pyplay.playset.commit_files import CommitFiles
 from pyplay.playset.definition.model import DAY
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.values import digest
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterator, Mapping
+    from collections.abc import Collection, Generator, Iterable, Iterator, Mapping
 
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.application import Application, Spec
     from pyplay.playset.git import Repositories
+    from pyplay.playset.rollout.state import Rollout
 
 _MAX_BYTES, _MAX_FILES = 256 << 20, 100_000
 _EXCLUDED_NAMES = frozenset({".git", ".pyplay", ".venv", ".ansible", "__pycache__", "nohup.out"})
@@ -38,8 +44,10 @@ class Snapshots:
     snapshots leave out.
     """
 
-    def __init__(self, directory: Path, project: Path, repositories: Repositories, excluded: Collection[Path]) -> None:
-        self._directory, self._project, self._repositories = directory, project, repositories
+    def __init__(
+        self, ledger: Ledger, directory: Path, project: Path, repositories: Repositories, excluded: Collection[Path]
+    ) -> None:
+        self._ledger, self._directory, self._project, self._repositories = ledger, directory, project, repositories
         self._excluded = set(excluded)
         self._taken: dict[tuple[str | None, ...], tuple[str, str]] = {}
         self._commits: dict[tuple[str, str], CommitFiles] = {}  # by URL and commit
@@ -69,16 +77,33 @@ class Snapshots:
     def restore(self, application: Application) -> Path:
         """Return the directory of an application's snapshot. Raises PlaysetError.
 
-        If the directory is missing and the playbook comes from git, it is checked out again.
+        If the directory is missing, it is made again from git or the ledger.
         """
         directory = self._directory / application.snapshot
         if not directory.is_dir() and application.commit:
             self._take_from_git({**application.spec["playbook"], "revision": application.commit})
+        if not directory.is_dir() and (stored := load_revision(self._ledger, self._name_of(application.snapshot))):
+            _unpack(directory, *stored)
         if not directory.is_dir():
-            message = f"the snapshot of revision {application.revision[:8]} is not in {self._directory}"
+            message = f"the snapshot of revision {application.revision[:8]} is not in {self._directory} or the ledger"
             hint = "use the checkout that synced that revision, or restore the playbook's files and sync"
             raise PlaysetError.of("playset-snapshot", message, help=hint)
         return directory
+
+    def _name_of(self, snapshot: str) -> str:
+        return f"playset {self._directory.parent.name} {snapshot}"
+
+    def store(self, rollout: Rollout) -> None:
+        """Have the ledger hold exactly the local snapshots that `rollout` may need. Raises LedgerError and OSError."""
+        members = rollout.members.values()
+        local = {app.snapshot for m in members for app in (m.desired, m.live, m.fallback) if app and not app.commit}
+        stored = {document.name for document in self._ledger.documents(REVISION, self._name_of(""))}
+        for snapshot in local:
+            root = self._directory / snapshot
+            if snapshot and self._name_of(snapshot) not in stored and root.is_dir():
+                paths = (path for path in self._files(root, ()) if not path.name.startswith(".pyplay"))
+                save_revision(self._ledger, self._name_of(snapshot), *_read(root, paths))
+        drop_revisions(self._ledger, stored.difference(map(self._name_of, local)))
 
     def _take_from_git(self, playbook: Mapping[str, str]) -> tuple[str, str]:
         repository = self._repositories.get(playbook["repo"])
@@ -103,18 +128,13 @@ class Snapshots:
     def _take_from_directory(self, name: str) -> tuple[str, str]:
         root = self._project / name
         try:
-            files = [path.relative_to(root) for path in self._files(root, ())]
-            _check_size(str(root), [(root / file).stat().st_size for file in files])
-            snapshot = _hash(root, files)
+            paths = list(self._files(root, ()))
+            _check_size(str(root), [path.stat().st_size for path in paths])
+            manifest, files = _read(root, paths)
+            programs = {name for name in files if os.access(root / name, os.X_OK)}
+            snapshot = digest([(name, name in programs, hashlib.sha256(files[name]).hexdigest()) for name in files])
             if not (self._directory / snapshot).is_dir():
-                with staging_directory(self._directory / snapshot) as staging:
-                    for file in files:
-                        (staging / file).parent.mkdir(parents=True, exist_ok=True)
-                        shutil.copy(root / file, staging / file)
-                    if _hash(staging, files) != snapshot:
-                        raise PlaysetError.of(
-                            "playset-snapshot", f"{root} changed while it was being read", help="try again"
-                        )
+                _unpack(self._directory / snapshot, manifest, files)
         except OSError as error:
             message = f"cannot take a snapshot of {error.filename or root}: {error.strerror}"
             raise PlaysetError.of("playset-snapshot", message, help="check `playbook` and the permissions") from error
@@ -143,13 +163,19 @@ def _check_size(source: str, sizes: Collection[int]) -> None:
         raise PlaysetError.of("playset-snapshot", message, help=hint)
 
 
-def _hash(root: Path, files: Collection[Path]) -> str:
-    return digest(
-        [
-            (str(file), os.access(root / file, os.X_OK), hashlib.sha256((root / file).read_bytes()).hexdigest())
-            for file in files
-        ]
-    )
+def _read(root: Path, paths: Iterable[Path]) -> tuple[str, dict[str, bytes]]:
+    """Return the files at `paths` as a revision. Its manifest has their modes."""
+    named = {str(path.relative_to(root)): path for path in paths}
+    modes = {name: path.stat().st_mode & 0o7777 for name, path in named.items()}
+    return json.dumps(modes), {name: path.read_bytes() for name, path in named.items()}
+
+
+def _unpack(target: Path, manifest: str, files: Mapping[str, bytes]) -> None:
+    with staging_directory(target) as staging:
+        for name, mode in json.loads(manifest).items():
+            (staging / name).parent.mkdir(parents=True, exist_ok=True)
+            (staging / name).write_bytes(files[name])
+            (staging / name).chmod(mode)
 
 
 def file_in(snapshot: Path, spec: Spec, path: str) -> Path:

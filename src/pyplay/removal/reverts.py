@@ -20,6 +20,8 @@ from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.removals import Disposition, Removal, by_machine
 from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import WHOLE_TASK
+from pyplay.recording.controller.hosts import resolve_intents
+from pyplay.recording.controller.revisions import runs_by_stack
 from pyplay.recording.worker.protection import check_removals
 from pyplay.removal.common.batches import Schedule, playbook_rollouts
 from pyplay.removal.common.dispositions import describe
@@ -59,13 +61,16 @@ class Reverts:
     def __init__(self, ledger: Ledger, target: Target, hosts: Sequence[str], *, with_data: bool) -> None:
         self._ledger, self._target, self._with_data = ledger, target, with_data
         self._baselines = target.baselines(hosts)
-        self._newer = NewerRuns(ledger, target.runs, self._baselines)
         self._markers: set[str] = set()
         self.remaining: list[str] = []
         self.late: set[Key] = set()
 
     def mark_plays(self, project: Project) -> None:
-        """Give the loaded plays a task that stands for the reverts."""
+        """Give the loaded plays a task that stands for the reverts. Raises AuthorError."""
+        # Only now are the hosts locked. The bad apply may have been running until then, or have crashed.
+        resolve_intents(project, self._ledger)
+        runs = runs_by_stack(self._ledger)[self._target.run.stack]
+        self._newer = NewerRuns(self._ledger, runs, self._baselines)
         plays, claims = list(project.loader.plays.values()), self._newer.added.values()
         elsewhere = {each.host for each in claims if not any(_is_in(each, play.address) for play in plays)}
         for play in plays:
@@ -138,7 +143,7 @@ class Reverts:
             yield replace(removal, former={**applied, **left}, kept=() if keeps_content else removal.kept)
 
     def _with_plays(self, plan: Plan, schedule: Schedule, removals: Sequence[Removal]) -> list[Removal]:
-        """Give each of `removals` the play in whose batch it is made: its own, unless it has to wait for a later one."""
+        """Give each of `removals` the play in whose batch it is made: its own, unless it waits for a later one."""
         plays: dict[Key, str] = {}
         changing = [removal for removal in removals if removal.changes]
         for removal in changing:

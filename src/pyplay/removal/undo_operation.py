@@ -17,6 +17,7 @@ from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import RunRecord, amend, holders_of_running, moves_since
 from pyplay.plan.model.removals import Disposition, Orphans, Removal
 from pyplay.recording.controller.pending_work import loaded_tasks
+from pyplay.recording.controller.revisions import rollback_command
 from pyplay.recording.controller.rollouts import rollouts_of
 from pyplay.recording.controller.undone_runs import (
     record_restored,
@@ -276,7 +277,16 @@ class Undoing:
         if code is None:
             return None
         unsettled_code = report_unsettled(self.remover, self.stack, self._run.name)
-        return code or unsettled_code
+        return self._with_advice(code or unsettled_code)
+
+    def _with_advice(self, code: int) -> int:
+        """Return the exit code `code`. If the undo cannot finish, first name the rollback that may."""
+        remover = self.remover
+        if code == FAILED and not (remover.guard and remover.guard.undoing):
+            workspace = remover.project.request.workspace
+            if command := rollback_command(remover.ledger, self.stack, self._run.name, workspace):
+                remover.print_line(f"To apply the previous revision again instead: {command}")
+        return code
 
     def _show(self, *, ask: bool) -> int | None:
         if blocking := self._changes.blocking(self._removals):
@@ -345,7 +355,7 @@ class Undoing:
         if not is_incomplete and all(map(remover.covers, claims)):
             record_undone(remover.ledger, stack, self._run.name)
         self.reverted_hosts = () if code else hosts
-        return code or unsettled_code or self._handlers.code
+        return self._with_advice(code or unsettled_code or self._handlers.code)
 
     def _record_completed(self) -> None:
         """Record the hosts on which no removal is left, so that a repeated undo leaves them alone."""

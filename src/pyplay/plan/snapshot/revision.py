@@ -5,7 +5,7 @@ describes the world is left out, and so is read again: facts, lookups, dynamic i
 controller, such as a certificate that is renewed there.
 """
 
-# ruff: noqa: PTH118, PTH120  # paths stay as users wrote them
+# ruff: noqa: PTH118  # paths stay as users wrote them
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ from pyplay.plan.snapshot.recorder import Recorder
 from pyplay.plan.snapshot.replay import Replay
 from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.supplied import inputs_digest
+from pyplay.run.request import RunRequest
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -64,7 +65,8 @@ class Revision(NamedTuple):
             return kind == "prompt" or (kind == VARIABLE and subject != "HOME")
 
         records = {key: record for key, record in snapshot.records.items() if is_supplied(key)}
-        options = {name: proposal.options[name] for name in _OPTIONS if name in proposal.options}
+        given = RunRequest.of(proposal.options).options()
+        options = {name: given[name] for name in _OPTIONS}
         return cls(options, replace(snapshot, records=records, secrets=()), root, top)
 
     def identity(self, proposal: Proposal) -> list[Any]:

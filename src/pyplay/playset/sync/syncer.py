@@ -238,6 +238,7 @@ class Syncer:
             project.print_lines(reconcile_lines(reconcile_document(reconciled)))
         self._controller.change(managed, partial(reconciled.enter, now=time.time()))
         managed.store.rename_stacks()
+        project.store_snapshots(playset)
         if self._interval or self._refreshes:
             self._controller.change(managed, partial(refresh, playset=playset))
 
@@ -287,7 +288,7 @@ def _rollout_rows(
 def clean_up(directory: Path, playsets: Collection[str], rollout_of: Callable[[str], Rollout], now: float) -> None:
     """Delete the snapshots, logs and git mirrors in a workspace's `directory` that no application needs any more.
 
-    Only the snapshots of `playsets` are deleted, because a rollback of a local playbook cannot recreate one.
+    Only the snapshots of `playsets` are deleted, because the ledger lacks those that release 0.9 took of others.
     """
     repositories: set[str] = set()
     for path in directory.glob("[!.]*/"):

@@ -6,12 +6,13 @@ names the run that it `rolls_back_to`.
 
 from __future__ import annotations
 
+import shlex
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import MOVES
 from pyplay.ledger.moves import Move, apply_moves
-from pyplay.ledger.revisions import drop_revisions
+from pyplay.ledger.revisions import drop_revisions, has_revision
 from pyplay.ledger.runs import RunRecord, read_runs
 
 if TYPE_CHECKING:
@@ -106,6 +107,14 @@ def default_target(runs: Sequence[RunRecord]) -> Target | None:
             return Target(run, runs)
         skipped_after = run.rolls_back_to or skipped_after
     return None
+
+
+def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None) -> str:
+    """Return the command that returns to the last good revision before `run`, or "" if the ledger has none."""
+    target = default_target([each for each in runs_by_stack(ledger).get(stack, ()) if each.name <= run])
+    if target is None or not has_revision(ledger, target.run.revision):
+        return ""
+    return shlex.join(("pyplay", "rollback", target.run.name, *(("--workspace", workspace) if workspace else ())))
 
 
 def rolled_back(runs: Sequence[RunRecord]) -> RunRecord | None:

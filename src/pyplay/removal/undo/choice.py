@@ -135,10 +135,10 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
         )
     elif run.trimmed:
         message = f"run {name} cannot be undone: its undo data has expired"
-        hint = "apply the previous version of the playbook; `undo_runs` sets how many runs can be undone"
+        hint = "use `pyplay rollback`, or apply the previous version; `undo_runs` sets how many runs can be undone"
     elif run.replaced:
         message = f"run {name} cannot be undone: the resources that it replaced no longer exist"
-        hint = "apply the previous version of the playbook"
+        hint = "use `pyplay rollback`, or apply the previous version of the playbook"
     elif is_last and not run.may_have_changed and not changes_among(records := list(ledger.changes(name))):
         message, hint = f"the last run, {name}, changed no resource; commands and handlers cannot be undone", ""
         if tasks := [each.entry.claims[0].shown_name for each in records if each.entry.key.kind == ACTION]:

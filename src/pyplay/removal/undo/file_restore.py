@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.ledger.model import Key
 from pyplay.plan.model.removals import Disposition, Removal
 from pyplay.recording.edit.editing import matches_pattern
 from pyplay.removal.common.order import Graph
 from pyplay.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals
-from pyplay.removal.undo.undoing import RunUndo
+from pyplay.removal.undo.undoing import RunUndo, changes_among
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
+    from pyplay.ledger.model import ChangeRecord, Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.removal.common.dispositions import Rules
 
@@ -28,19 +30,25 @@ class FileRestore(RunUndo):
     """Plans how to restore the files of the `tasks` of one run, which are names or patterns. Raises OptionsError.
 
     Either all files are restored, or none: half of a task's files, or those of only some hosts, may not work together.
+    A file gets its state from before the run, so `tasks` must include all that have changed it.
     """
 
     is_whole_run = False
 
     def __init__(self, ledger: Ledger, run: str, changes: Iterable[ChangeRecord], tasks: Sequence[str]) -> None:
         super().__init__(ledger, run, ())
+        changes = changes_among(changes)
         observed = [record for record in changes if record.observation]
         for task in tasks:
             if not any(_is_named(record, [task]) for record in observed):
                 raise _unknown_task_error(run, task, observed)
-        for record in observed:
-            if _is_named(record, tasks):
-                self.scopes[record.entry.key.scope][record.entry.key].append(record)
+        self._other_tasks: defaultdict[Key, dict[str, None]] = defaultdict(dict)  # their names, by changed file
+        for record in changes:
+            key = record.entry.key
+            if record.observation and _is_named(record, tasks):
+                self.scopes[key.scope][key].append(record)
+            elif key.identity.startswith("/"):
+                self._other_tasks[Key(key.scope, "path", key.id.file)][f"'{record.entry.claims[0].shown_name}'"] = None
 
     def claims_to_lock(self, scope: str) -> list[Claim]:
         """Return the claims of the chosen tasks."""
@@ -52,10 +60,16 @@ class FileRestore(RunUndo):
         removals: list[Removal] = []
         for records in self.scopes[scope].values():
             for removal in file_removals(records):
-                database = changed_database(records)
-                reason = f"the task also changed the {database} database"
-                removals.append(replace(removal, disposition=Disposition.KEEP, reason=reason) if database else removal)
+                reason = self._reason_to_keep(removal.key, records)
+                removals.append(replace(removal, disposition=Disposition.KEEP, reason=reason) if reason else removal)
         return Graph(reversed(removals)).sorted()
+
+    def _reason_to_keep(self, key: Key, records: Sequence[ChangeRecord]) -> str:
+        if database := changed_database(records):
+            return f"the task also changed the {database} database"
+        if others := self._other_tasks.get(key):  # a state between two tasks may be one that was never meant to last
+            return f"other tasks of the run also changed the file: {join_names(list(others))}"
+        return ""
 
     def completed(self, probed: Iterable[Removal]) -> list[Removal]:
         """Return the `probed` removals. A file that the host has declined to restore is kept."""

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import shlex
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, cast
 
 from pyplay.ledger.revisions import has_revision, save_revision
 from pyplay.ledger.runs import amend
 from pyplay.plan.model.steps import HostStatus
 from pyplay.planning.controller.apply.progress import ApplyFeature
 from pyplay.planning.controller.apply.removals import BatchPrune, Removals
-from pyplay.recording.controller.revisions import default_target, expire_revisions, runs_by_stack
+from pyplay.recording.controller.revisions import expire_revisions, rollback_command
 from pyplay.removal.api import Remover
 from pyplay.run.history.findings import ROLLBACK, Finding
 from pyplay.run.stack_names import playbook_name
@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.language.playbook.model import Task
+    from pyplay.ledger.model import Key
     from pyplay.ledger.runs import RunRecord
     from pyplay.plan.snapshot.revision import Revision
     from pyplay.removal.api import Reverts
@@ -69,16 +70,15 @@ class Revisions(ApplyFeature):
 
     def tasks_ended(self) -> None:
         apply, recorder = self.apply, self.recording.recorder
-        if not (recorder.changed or recorder.has_observed_files or apply.observer.changed_tasks()):
+        has_changed = recorder.changed or recorder.has_observed_files
+        if not (isinstance(apply.source, Supplied) and (has_changed or apply.observer.changed_tasks())):
             return
-        if isinstance(apply.source, Supplied):
-            workspace = apply.project.request.workspace
+        run, workspace = self.recording.run, apply.project.request.workspace
+        if command := rollback_command(self.recording.ledger, self.recording.stack, run, workspace):
+            apply.way_back = f"To return to the previous revision: {command}"
+        elif has_changed:
             options = f" --workspace {shlex.quote(workspace)}" if workspace else ""
-            target = default_target(runs_by_stack(self.recording.ledger)[self.recording.stack])
-            if target and has_revision(self.recording.ledger, target.run.revision):
-                apply.way_back = f"To return to the previous revision: pyplay rollback {target.run.name}{options}"
-            elif recorder.changed or recorder.has_observed_files:
-                apply.way_back = f"To revert its changes: pyplay undo {self.recording.run}{options}"
+            apply.way_back = f"To revert its changes: pyplay undo {run}{options}"
 
     def end(self) -> None:
         apply, hosts = self.apply, self.apply.plan.hosts
@@ -94,7 +94,9 @@ class Revisions(ApplyFeature):
 
     def _tell_status(self, target: RunRecord) -> None:
         project, history = self.apply.project, self.apply.history
-        for path in project.request.playbooks if history else ():
+        if history is None:
+            return
+        for path in project.request.playbooks:
             for host in self.recording.recorder.seen:
                 finding = Finding(
                     *playbook_name(project, path), host, str(project.identities.of(host)), ROLLBACK, "", 0
@@ -107,8 +109,7 @@ class RollbackRemovals(Removals):
 
     @property
     def _reverts(self) -> Reverts:
-        assert isinstance(self.apply.source, Returning)
-        return self.apply.source.reverts
+        return cast("Returning", self.apply.source).reverts
 
     def observing(self, observer: Observer) -> Observer:
         apply = self.apply
@@ -129,7 +130,7 @@ class RollbackRemovals(Removals):
 class _BatchReverts(BatchPrune):
     """Makes the reverts of a batch after its `pre_tasks`. Their handlers run with those of the revision's tasks."""
 
-    late: set[object]
+    late: set[Key]
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]

@@ -82,7 +82,7 @@ def apply_plan(
         _run_tasks(apply, options, recording, attached)
         for feature in attached:
             feature.tasks_ended()
-        write_summary(project, console, observer, apply.code, recording, apply.way_back)
+        write_summary(project, console, observer, apply.code, recording, way_back=apply.way_back)
         _end_pending_work(apply)
         for feature in attached:
             feature.end()

@@ -43,6 +43,7 @@ def write_summary(
     observer: ApplyObserver,
     code: int,
     recording: Recording | None = None,
+    *,
     way_back: str = "",
 ) -> None:
     """Print the summary of an apply whose tasks ended with `code`. `way_back` suggests how to take it back."""

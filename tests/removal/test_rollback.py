@@ -1,0 +1,239 @@
+"""`pyplay rollback` applies an earlier revision from the ledger, and first reverts what newer ones added."""
+
+import json
+import re
+import shutil
+import sqlite3
+from contextlib import closing
+
+import pytest
+from command_line import CommandLine
+
+from pyplay.recording.controller.revisions import KEPT_REVISIONS
+
+pytestmark = pytest.mark.long
+
+SITE = """
+    - hosts: all
+      gather_facts: false
+      serial: 1
+      vars: {f: "{{ top }}/{{ inventory_hostname }}", extras: [], broken_on: ""}
+      pre_tasks:
+        - {name: Drain, shell: "echo drain {{ inventory_hostname }} $(ls {{ f }}.* 2>/dev/null | wc -l) >>{{ top }}/log"}
+      tasks:
+        - {name: Configure, template: {src: app.j2, dest: "{{ f }}"}, notify: Restart}
+        - {name: Extras, copy: {dest: "{{ f }}.{{ item }}", content: x}, loop: "{{ extras }}", notify: Restart}
+        - {name: Validate, shell: "! test -e {{ f }}.broken", check_mode: false, changed_when: false}
+        # more
+      post_tasks:
+        - {name: Check, command: "test {{ inventory_hostname }} != '{{ broken_on }}'", changed_when: false}
+        - {name: Enable, shell: "echo enable {{ inventory_hostname }} >>{{ top }}/log"}
+      handlers:
+        - {name: Restart, shell: "echo restart {{ inventory_hostname }} $(cat {{ f }}) >>{{ top }}/log"}
+"""
+ROLLBACK = ("rollback", "--auto-approve")
+CANARY = "canary-7f3e1b9d"
+
+
+class Site:
+    """A project whose hosts are files in the directory `top`, which is outside it."""
+
+    def __init__(self, directory):
+        self.top = directory / "top"
+        self.top.mkdir()
+        (directory / "project").mkdir()
+        self.run = CommandLine(directory / "project")
+        self.run.environ["HOME"] = str(directory)
+        hosts = f"a\nb\nc\n[all:vars]\nansible_connection=local\ntop={self.top}\n"
+        self.run.write({"ansible.cfg": "[defaults]\ninventory = hosts\n", "hosts": hosts, "site.yml": SITE})
+
+    def apply(self, text, *options, more="", code=0, **environ):
+        """Apply a revision whose template is `text`, and return the name of the run."""
+        self.run.write({"app.j2": text, "site.yml": SITE.replace("# more", more)})
+        self.said = self.run("apply", "site.yml", "--auto-approve", *options, **environ)
+        assert self.said.code == code, self.said
+        (self.top / "log").write_text("")
+        return json.loads(self.run("runs", "applied", "--json").out)[-1]["id"]
+
+    def rollback(self, *options, code=0, **environ):
+        done = self.run(*ROLLBACK, *options, **environ)
+        assert done.code == code, done
+        return done
+
+    @property
+    def files(self):
+        return {path.name: path.read_text() for path in self.top.iterdir() if path.name != "log"}
+
+    @property
+    def log(self):
+        return (self.top / "log").read_text().splitlines()
+
+
+@pytest.fixture
+def site(tmp_path):
+    return Site(tmp_path)
+
+
+def everywhere(text):
+    return dict.fromkeys("abc", text)
+
+
+def test_a_release_that_failed_in_batch_two_is_reverted_while_each_host_is_drained(site):
+    good = site.apply("one")
+    assert "pyplay undo" in site.said.out
+    bad = site.apply("two", "-e", '{"extras": ["new"], "broken_on": "b"}', code=2)
+    assert f"pyplay rollback {good}" in site.said.out
+    assert (site.run("rollback", "--check").code, site.log) == (0, [])
+    site.rollback()
+    assert site.files == everywhere("one")
+    assert site.log == ["drain a 1", "restart a one", "enable a", "drain b 1", "restart b one", "enable b"]
+    rows = json.loads(site.run("status", "--json").out)["rows"]
+    assert [row["rolled_back_to"] for row in rows] == [good, good, None]
+    assert f"rollback {good}" in site.run("runs").out
+    assert site.run("drift").code == 0
+    assert f"revision of run {bad}" in site.run("plan", "site.yml", "-e", '{"extras": ["new"], "broken_on": "b"}').err
+    site.run.write({"app.j2": "three"})
+    assert "rolled-back" not in site.run("plan", "site.yml", "-e", '{"extras": ["new"], "broken_on": "b"}').err
+
+
+def test_a_drop_in_that_fails_a_check_during_planning_does_not_stop_the_rollback(site):
+    site.apply("one")
+    site.apply("one", "-e", '{"extras": ["broken"]}', code=2)
+    site.rollback()
+    assert (site.files, site.log) == (everywhere("one"), ["drain a 1", "restart a one", "enable a"])
+
+
+def test_an_apply_without_changes_is_a_revision(site):
+    site.run.write({"app.j2": "one"})
+    assert site.run("site.yml").code == 0
+    site.apply("one")
+    site.apply("two")
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+def test_an_attribute_that_only_the_newer_revision_set_is_reverted(site):
+    site.apply("one")
+    mode = (site.top / "a").stat().st_mode
+    site.apply("two", more='- {name: Protect, file: {path: "{{ f }}", mode: "0604"}}')
+    site.rollback()
+    assert (site.files, (site.top / "a").stat().st_mode) == (everywhere("one"), mode)
+    assert site.run("drift").code == 0
+
+
+def test_what_remains_is_named(site):
+    site.apply("one")
+    protected = '- {name: Key, copy: {dest: "{{ f }}.key", content: k}, lifecycle: {prevent_destroy: true}}'
+    site.apply("two", more=f"- {{name: Migrate, command: 'true'}}\n        {protected}")
+    assert site.run("rollback", "--check").code == 2
+    said = site.rollback(code=2).out
+    assert "Not rolled back on a, b, c: the task 'Migrate'." in said
+    assert f"Not rolled back on a: path {site.top}/a.key." in said
+    assert site.files == everywhere("one") | {f"{host}.key": "k" for host in "abc"}
+
+
+def test_a_repeated_rollback_finishes_the_first_before_it_goes_further_back(site):
+    for text in ("zero", "one", "two"):
+        site.apply(text)
+    site.rollback("--limit", "a")
+    assert site.files == everywhere("two") | {"a": "one"}
+    assert "on b, c." in site.rollback().err
+    assert site.files == everywhere("one")
+    site.rollback()
+    assert site.files == everywhere("zero")
+    assert "no earlier revision" in site.rollback(code=5).err
+
+
+def test_failed_and_partial_applies_are_no_targets(site):
+    site.apply("one")
+    site.apply("two", "-e", "broken_on=c", "-e", '{"extras": ["x"]}', code=2)
+    site.apply("three", "--tags", "nothing")
+    site.apply("four", "--limit", "a")
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+def test_a_host_that_is_down_is_named_and_finished_later(site):
+    login = "ansible_connection: \"{{ 'ssh' if lookup('pipe', 'cat ' ~ top ~ '/../down') else 'local' }}\"\n"
+    site.run.write({"host_vars/c.yml": login + "ansible_host: 127.0.0.1\nansible_port: 1\n", "../down": ""})
+    site.apply("one")
+    site.apply("two", "-e", '{"extras": ["x"]}')
+    site.run.write({"../down": "yes"})
+    assert "not complete on c." in site.rollback(code=4).err
+    assert site.files == everywhere("one") | {"c": "two", "c.x": "x"}
+    site.run.write({"../down": ""})
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+@pytest.mark.parametrize("place", ["no checkout", "another checkout"])
+def test_another_job_needs_only_the_key_and_the_ledger(site, tmp_path, place):
+    site.run.environ["PYPLAY_LEDGER_URL"] = str(tmp_path / "shared.db")
+    script = f"#!/bin/sh\ncat {tmp_path}/listed\n"
+    site.run.write({"more/hosts.sh": script, "../listed": '{"g": {"hosts": ["a"], "vars": {"world": "old"}}}'})
+    site.run.write({"group_vars/all.yml": "word: one\n"})
+    inventory = ("-i", "hosts", "-i", "more/hosts.sh")
+    site.apply("{{ word }} {{ lookup('env', 'V') }} {{ world | default('-') }}", *inventory, V="1")
+    site.run.write({"host_vars/a.yml": "word: two\n"})
+    site.apply("two", *inventory, "-e", '{"extras": ["x"]}', V="2")
+    site.run.write({"../listed": '{"g": {"hosts": ["a"], "vars": {"world": "new"}}}'})
+    job = tmp_path / "job"
+    shutil.copytree(site.run.root, job) if place == "another checkout" else job.mkdir()
+    shutil.rmtree(site.run.root)
+    site.run.root, before = job, sorted(job.rglob("*"))
+    site.rollback(V="3")
+    assert site.files == everywhere("one 1 -") | {"a": "one 1 new"}
+    assert sorted(job.rglob("*")) == before
+
+
+def test_a_generated_password_is_not_generated_again(site):
+    site.apply("{{ lookup('password', 'credentials/db') }}")
+    good = site.files
+    site.apply("two")
+    site.rollback()
+    assert site.files == good
+
+
+def test_no_record_or_output_has_a_secret_of_a_revision(site, tmp_path):
+    site.run.write({"group_vars/all.yml": f"unused: {CANARY}\n"})
+    site.apply(
+        "one", "-e", f"token={CANARY}", SECRET=CANARY, more="- {set_fact: {x: \"{{ lookup('env', 'SECRET') }}\"}}"
+    )
+    site.apply("two")
+    commands = [("runs", "applied", "--json"), ("runs", "--json"), ("status", "--json"), ("ledger", "pull")]
+    outputs = [site.run("rollback", "--check", "-v"), site.rollback(), *(site.run(*words) for words in commands)]
+    assert [done for done in outputs if CANARY in done.out + done.err] == []
+    stored = [path for path in tmp_path.rglob("*") if path.is_file() and CANARY.encode() in path.read_bytes()]
+    assert stored == [site.run.root / "group_vars/all.yml"]
+
+
+def test_equal_files_are_stored_once_and_old_revisions_expire(pyplay):
+    def apply(number):
+        assert pyplay("apply", "site.yml", "--auto-approve", "-e", f"n={number}").code == 0
+        with closing(sqlite3.connect(pyplay.root / ".pyplay/ledger.db")) as database:
+            return database.execute("SELECT count(*) FROM pyplay_blobs WHERE digest LIKE 'revision %'").fetchone()[0]
+
+    pyplay.write({"site.yml": "- {hosts: localhost, gather_facts: false, tasks: []}"})
+    assert [apply(0), apply(0), apply(1)] == [2, 2, 3]  # the playbook, and an index for each revision
+    assert max(map(apply, range(2, KEPT_REVISIONS + 1))) == KEPT_REVISIONS + 1
+    first = re.findall(r"\d{8}-\d{6}-\w+", pyplay("runs", "applied").out)[0]
+    assert "has expired" in pyplay(*ROLLBACK, first).err
+
+
+def test_an_undo_that_cannot_finish_names_the_rollback(site):
+    good = site.apply("one")
+    site.apply("two")
+    done = site.run("undo", "last", "--check")
+    assert (done.code, f"pyplay rollback {good}" in done.out) == (2, True), done
+
+
+@pytest.mark.parametrize(
+    ("words", "environ", "message"),
+    [
+        ((), {}, "no apply of this project"),
+        (("nope",), {}, "no apply 'nope'"),
+        ((), {"PYPLAY_LEDGER": "never"}, "needs"),
+    ],
+)
+def test_a_rollback_without_a_revision_says_why(site, words, environ, message):
+    assert message in site.rollback(*words, code=5, **environ).err
