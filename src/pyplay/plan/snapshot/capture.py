@@ -47,7 +47,12 @@ def take_snapshot(recorder: Recorder, project: Project, plan: Plan) -> Snapshot:
         extra.add_tree(directory)
     # These steps were not run in check mode, or an earlier step may change what they do.
     uncertain_steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
-    if plan.has_work or uncertain_steps:
+    if plan.ledger is not None:  # a rollback to this revision may run any of its tasks, and for other hosts
+        for task in project.loader.tasks.values():
+            extra.add_sources(task, task.args, project.loader.plays[task.play_id].basedir)
+        for source in project.options.inventory_sources:  # a script has only been run
+            extra.add_tree(inputs.abspath(source))
+    if plan.has_work or uncertain_steps or plan.ledger is not None:
         _add_step_files(extra, project, uncertain_steps)
         for files in project.inventory.vars_files:
             for name in ("group_vars", "host_vars"):
