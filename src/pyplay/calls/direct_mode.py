@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, NoAnswer, RunnerError
+from pyplay.base.shortening import shorten
 from pyplay.base.source.shapes import JsonObject, Result, is_list
 from pyplay.base.source.text import Computed
 from pyplay.calls.examine import Terms, examine
@@ -349,5 +350,5 @@ class DirectAccess:
         ended = await TaskRun(self._context, task, self._host).run_item(as_options(action["route"]), gate)
         if not ended.result.get("failed") and not ended.result.get("unreachable"):
             return ""
-        detail = "" if action["private"] else f": {str(ended.result.get('msg'))[:_MAX_REASON_LENGTH]}"
+        detail = "" if action["private"] else f": {shorten(str(ended.result.get('msg')), _MAX_REASON_LENGTH)}"
         return f"the action '{action['name']}' failed{detail}"

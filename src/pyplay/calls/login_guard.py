@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.fork_safety import cached_property
+from pyplay.base.shortening import shorten
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.model import TaskKind
@@ -457,7 +458,7 @@ class LoginGuard(ExitStack):
             self._console.write_note(f"Not tested with a new login: {join_names(machines)} ({why}).\n")
 
     def _shown(self, text: str) -> str:
-        return one_line(self._project.secrets.mask(text))[:_MAX_REASON_LENGTH]
+        return shorten(one_line(self._project.secrets.mask(text)), _MAX_REASON_LENGTH)
 
     def _note_in_status(self, machine: str, reason: str) -> None:
         """Tell the status why `machine` refuses the login, or without a `reason` that it no longer does."""

@@ -8,6 +8,7 @@ import re
 import time
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.shortening import shorten
 from pyplay.base.source import inputs
 from pyplay.base.source.text import origin_of
 from pyplay.base.source.yaml import read_text
@@ -93,7 +94,7 @@ class Endpoint:
             diagnostic = error.diagnostics[0]
             raise self._error(re.sub(r"https?://\S+", lambda _: server, diagnostic.message), diagnostic.help) from error
         except CONNECTION_ERRORS as error:
-            reason = str(cause_of(error))[:200]
+            reason = shorten(str(cause_of(error)), 200)
             raise self._error(f"{server} did not answer: {reason}", "check `url`, or raise `timeout`") from error
         return bytes(answer)
 
@@ -112,7 +113,9 @@ class Endpoint:
         if process.returncode:
             reason = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
             reason = reason.replace(token, MASK) if token else reason
-            raise self._error(f"{argv[0]} exited with status {process.returncode}: {reason[:300]}", "run it by hand")
+            raise self._error(
+                f"{argv[0]} exited with status {process.returncode}: {shorten(reason, 300)}", "run it by hand"
+            )
         return process.stdout
 
     def _error(self, message: str, hint: str) -> PlaysetError:

@@ -8,6 +8,7 @@ import re
 import tempfile
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.shortening import shorten
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import LimitError, file_lock, run_limited
 from pyplay.playset.values import digest
@@ -136,7 +137,7 @@ class Repository:
             message = f"{self.url}: git {args[0]} {error}"
             raise PlaysetError.of("playset-git", message, help="check the server and the repository") from error
         if process.returncode:
-            reason = process.stderr.decode(errors="replace").strip().partition("\n")[0][:300]
+            reason = shorten(process.stderr.decode(errors="replace").strip().partition("\n")[0], 300)
             raise PlaysetError.of("playset-git", f"{self.url}: {reason}", help="check the URL with `git ls-remote`")
         return process.stdout
 

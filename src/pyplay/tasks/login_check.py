@@ -23,6 +23,7 @@ from pyplay.base.diagnostics.errors import (
     RunnerError,
     UntrustedHost,
 )
+from pyplay.base.shortening import shorten
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.gate import Gate
@@ -228,7 +229,7 @@ class _Check:
                     result = await remote.accept(await runner.call(module, args, keeps_login=True))
                 if result.get("rc") == _GOING_DOWN:
                     return LoginOutcome(Verdict.UNTESTED, "it is shutting down")
-                log = tuple(line[:_MAX_LINE] for line in str(result.get("stdout", "")).splitlines()[:3])
+                log = tuple(shorten(line, _MAX_LINE) for line in str(result.get("stdout", "")).splitlines()[:3])
                 return LoginOutcome(Verdict.REFUSED, reason, log, is_connected=True)
         return None
 

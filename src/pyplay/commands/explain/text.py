@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.shortening import shorten
 from pyplay.base.source.paths import without_cwd
 from pyplay.commands.explain.place import IN_A_RUN
 from pyplay.remote.module_utils.no_log import MASK
@@ -90,7 +91,7 @@ def _outcome(variable: JsonObject, *, whole: bool) -> str:
 def _short(value: Any) -> str:
     is_placeholder = value in (IN_A_RUN, MASK, "…")
     text = value if is_placeholder else json.dumps(value, ensure_ascii=False)
-    return text if len(text) <= _LONGEST else text[: _LONGEST - 1] + "…"
+    return shorten(text, _LONGEST)
 
 
 def _location(item: Mapping[str, Any]) -> str:

@@ -10,6 +10,7 @@ import time
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.shortening import shorten
 from pyplay.base.source.shapes import is_map
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.credentials import bearer
@@ -92,7 +93,7 @@ class OAuthLogin:
             reason = ": ".join(str(fields[key]) for key in ("error", "error_description") if key in fields)
             for secret in filter(None, map(self._grant.get, ("refresh_token", "client_secret"))):
                 reason = reason.replace(secret, "…")
-            raise self._error(reason[:200] or "its answer has no access_token")
+            raise self._error(shorten(reason, 200) or "its answer has no access_token")
         lifetime = fields.get("expires_in")
         self._header = bearer(token, display_url(self._url), None)
         self._expires = started + _USED_LIFETIME * (lifetime if isinstance(lifetime, int | float) else float("inf"))

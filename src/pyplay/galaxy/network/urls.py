@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote, urljoin, urlsplit, urlunsplit
 
 from pyplay.base.addresses import shown_address
+from pyplay.base.shortening import shorten
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.galaxy.errors import ContentError
 
@@ -76,7 +77,7 @@ def host_key(url: str) -> str:
 def display_url(url: str) -> str:
     """Return `url` for messages, without possible secrets (passwords, queries) or control characters."""
     text = escape(shown_address(url)).replace("\n", "\\n").replace("\t", "\\t")
-    return (text if len(text) <= _MAX_SHOWN_LENGTH else text[:_MAX_SHOWN_LENGTH] + "…") + ("?…" if "?" in url else "")
+    return shorten(text, _MAX_SHOWN_LENGTH) + ("?…" if "?" in url else "")
 
 
 def _split(url: str) -> SplitResult:

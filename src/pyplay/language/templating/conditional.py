@@ -21,6 +21,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.shortening import shorten
 from pyplay.base.source.splitter import is_one_template
 from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.language.templating import errors
@@ -247,5 +248,4 @@ def _warn_broken(templar: Renderer, message: str, origin: Origin | None, hint: s
 
 
 def _shorten(condition: Any) -> str:
-    text = " ".join(str(condition).split())
-    return text if len(text) <= 80 else text[:79] + "…"
+    return shorten(" ".join(str(condition).split()), 80)

@@ -14,6 +14,7 @@ from pyplay.base.diagnostics.errors import AuthorError, TemplateError, Undefined
 from pyplay.base.diagnostics.libraries import advice_for
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.shortening import shorten
 from pyplay.base.source.diagnostic_text import source_line
 from pyplay.base.source.read_log import unlogged
 from pyplay.base.source.syntax_trees import parse_expression
@@ -284,5 +285,4 @@ def depth_error(chain: list[str], limit: int, origin: Origin | None) -> AuthorEr
 
 
 def _quote_template(text: str) -> str:
-    line = " ".join(text.split())
-    return f"'{line}'" if len(line) <= _MAX_SHOWN else f"'{line[: _MAX_SHOWN - 1]}…'"
+    return f"'{shorten(' '.join(text.split()), _MAX_SHOWN)}'"

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.shortening import shorten
 from pyplay.language.templating.memo import note_impure
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import is_template
@@ -38,7 +39,7 @@ class WarningTemplar(Templar):
         if raw is not MISSING:
             for text in _find_untrusted_templates(raw):
                 note_impure()
-                shown = text if len(text) <= 80 else text[:80] + "…"
+                shown = shorten(text, 80)
                 self._report(f"Encountered untrusted template in variable '{name}': {shown}")
         return super().variable(name)
 

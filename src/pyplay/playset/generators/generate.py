@@ -8,6 +8,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.shortening import shorten
 from pyplay.base.source.combining import merge
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import origin_of
@@ -52,7 +53,7 @@ def generate(generator: Mapping[str, Any], context: Context) -> list[Parameters]
 
 def describe(value: Any) -> str:
     """Return parameters as one line for a message."""
-    return json.dumps(for_display(encode(value)))[:400]
+    return shorten(json.dumps(for_display(encode(value))), 400)
 
 
 def _check_count(kind: str, sets: Sequence[Parameters]) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from pyplay.base.shortening import shorten
 from pyplay.playset.rollout.state import Health, JobEnd
 from pyplay.report.failures import NO_LONGER_MATCHES, SEE_BELOW
 
@@ -31,7 +32,7 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> JobEnd:
     states = _states_in_recap(output, hosts)
     last_line = output.strip().rpartition("\n")[2]
     if code == 0:
-        return JobEnd(Health.HEALTHY, last_line[:_MAX_REASON], states)
+        return JobEnd(Health.HEALTHY, shorten(last_line, _MAX_REASON), states)
     if failures := [match for match in _FAILURE.finditer(output) if states.get(match[1]) in ("failed", "unreachable")]:
         # Report the last failure of the host whose name sorts first, so that the reason does not depend on timing.
         failure = min(reversed(failures), key=lambda match: match[1])
@@ -106,4 +107,6 @@ def orphans_of(plan: JsonObject) -> tuple[str, ...]:
 
 def _failure(reason: str, states: Mapping[str, str]) -> JobEnd:
     is_unknown = "unreachable" in states.values() and "failed" not in states.values()
-    return JobEnd(Health.UNKNOWN if is_unknown else Health.DEGRADED, " ".join(reason.split())[:_MAX_REASON], states)
+    return JobEnd(
+        Health.UNKNOWN if is_unknown else Health.DEGRADED, shorten(" ".join(reason.split()), _MAX_REASON), states
+    )

@@ -18,6 +18,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.shortening import shorten
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list
 from pyplay.calls.examine import Finding, Terms, examine
@@ -51,7 +52,7 @@ _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 
 def failure(result: ResultView) -> RemovalAnswer:
     """Return the outcome of a call that failed."""
-    return RemovalAnswer(Status.FAILED, quote=" ".join(str(result.get("msg")).split())[:MAX_REASON_LENGTH])
+    return RemovalAnswer(Status.FAILED, quote=shorten(" ".join(str(result.get("msg")).split()), MAX_REASON_LENGTH))
 
 
 def with_loss(change: Resource, loss: str) -> Resource:
@@ -264,7 +265,7 @@ class ModuleUndo:
         warnings = result.get("warnings")
         if self._user_directories is None or self._removal.is_secret or not is_list(warnings):
             return ()
-        return tuple(str(warning)[:MAX_REASON_LENGTH] for warning in warnings[:_MAX_WARNINGS])
+        return tuple(shorten(str(warning), MAX_REASON_LENGTH) for warning in warnings[:_MAX_WARNINGS])
 
     async def repeat(self, remote: Remote, **options: Any) -> RemovalAnswer:
         """Make the call whether or not it changes an attribute, with further `options`."""

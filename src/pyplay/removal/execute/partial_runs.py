@@ -14,6 +14,7 @@ from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.shortening import shorten
 from pyplay.base.source.shapes import is_map
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.action_table import traits_of
@@ -199,7 +200,7 @@ class PartialRuns(Observer):
     def describe_failure(self, result: TaskResult) -> str:
         """Return the end of a sentence about a failed `result`: a colon and its reason, unless that is hidden."""
         reason = " ".join(str(result.result[key]) for key in ("msg", "stderr") if result.result.get(key))
-        return "" if result.private else f": {self.project.secrets.mask(reason)[:MAX_REASON_LENGTH]}"
+        return "" if result.private else f": {shorten(self.project.secrets.mask(reason), MAX_REASON_LENGTH)}"
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Report the result of a handler. A failure that is neither ignored nor rescued fails its host's status."""

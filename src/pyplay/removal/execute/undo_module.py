@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pyplay
+from pyplay.base.shortening import shorten
 from pyplay.base.source.shapes import JsonObject, is_list, is_map
 from pyplay.calls.protocol import surveys_of
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
@@ -95,7 +96,7 @@ def outcome_of(answer: object) -> RemovalAnswer:
     if not is_map(answer) or answer.get("status") not in list(Status):
         return RemovalAnswer(Status.FAILED, "the host's response is not valid")
     edited = _texts(answer.get("edited"))
-    reason = str(answer.get("reason") or "")[:MAX_REASON_LENGTH]
+    reason = shorten(str(answer.get("reason") or ""), MAX_REASON_LENGTH)
     contents = validate_contents(answer.get("contents"))
     if contents and "files" in contents:
         reason = f"{describe_contents(contents)}; cannot be undone"
@@ -111,11 +112,11 @@ def outcome_of(answer: object) -> RemovalAnswer:
         ),
         diff={**diff, IS_PUBLIC: is_public(answer.get("barrier"))} if is_map(diff := answer.get("diff")) else None,
         contents=contents,
-        loss=str(answer.get("loss") or "")[:MAX_REASON_LENGTH],
+        loss=shorten(str(answer.get("loss") or ""), MAX_REASON_LENGTH),
         obstacle=Obstacle(answer["obstacle"]) if answer.get("obstacle") in list(Obstacle) else None,
         units=_texts(answer.get("units")),
         dangles=bool(answer.get("dangles")),
-        quote=str(answer.get("quote") or "")[:MAX_REASON_LENGTH],
+        quote=shorten(str(answer.get("quote") or ""), MAX_REASON_LENGTH),
     )
 
 

@@ -12,6 +12,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.shortening import shorten
 from pyplay.report.lines import host_and_delegate, item_label
 from pyplay.report.live.rows import format_duration
 from pyplay.report.output import format_banner
@@ -213,7 +214,7 @@ class TerminalReporter(TextReporter):
             masked = self._output.mask(reason)
             if len(hosts) > 1 and re.search(rf"(?<!\w){re.escape(hosts[0])}(?!\w)", masked):
                 masked = f"for example on {hosts[0]}: {masked}"
-            short = masked if len(masked) <= _MAX_SUMMARY_WIDTH else masked[:_MAX_SUMMARY_WIDTH] + "…"
+            short = shorten(masked, _MAX_SUMMARY_WIDTH)
             yield one_line(f"  [{host_list(hosts, self._output.verbosity)}] {short}"), "error"
         if len(entries) > MAX_SUMMARY_ENTRIES:
             yield f"and {len(entries) - MAX_SUMMARY_ENTRIES} more, shown above", ""

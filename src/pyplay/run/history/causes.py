@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING
 
+from pyplay.base.shortening import shorten
 from pyplay.report.shown import one_line
 from pyplay.run.history.findings import FAILURE
 from pyplay.run.history.outputs import Outputs
@@ -63,4 +64,4 @@ class Causes:
         if not sealed:
             return None
         texts = self._outputs(run_id).open(sealed) or {}
-        return one_line(texts.get(part, "").strip().partition("\n")[0][:_MAX_MESSAGE]) or None
+        return one_line(shorten(texts.get(part, "").strip().partition("\n")[0], _MAX_MESSAGE)) or None

@@ -18,6 +18,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import nearest
+from pyplay.base.shortening import shorten
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
@@ -202,7 +203,7 @@ class DryRun(Replay):
             self.project.secrets.mask(str(self.batch.renderer.label(task, host, item)))
             for item in items[:_MAX_NAMED_ITEMS]
         )
-        shown = ", ".join(repr(label if len(label) <= _MAX_LABEL else label[:_MAX_LABEL] + "…") for label in labels)
+        shown = ", ".join(repr(shorten(label, _MAX_LABEL)) for label in labels)
         more = f" and {len(items) - _MAX_NAMED_ITEMS} more" if items[_MAX_NAMED_ITEMS:] else ""
         return f"the item{'s' if items[1:] else ''} {shown}{more}"
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
+from pyplay.base.shortening import shorten
 from pyplay.base.source.shapes import is_map
 from pyplay.tasks.actions.gather_facts import GATHERED_FACT
 from pyplay.tasks.ansible_core.environment import passed_on
@@ -144,7 +145,7 @@ class CoreRemote:
             return
         if output := _MODULE_OUTPUT.fullmatch(text):  # its secrets are known only once it is parsed
             text = f"{output[1]}rc={output[2]}"
-        text = self._request.templar.environment.secrets.mask(text.removeprefix(heading).strip())[:_MAX_MESSAGE]
+        text = shorten(self._request.templar.environment.secrets.mask(text.removeprefix(heading).strip()), _MAX_MESSAGE)
         self._context.quota_of(self._request.owner).take(len(text))
         code, severity = _HEADINGS.get(heading, (PLUGIN_MESSAGE, Severity.WARNING))
         self._access.warn(Diagnostic(code, text, severity=severity))

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NoReturn, TypeGuard
 
 from jinja2 import Undefined
 
+from pyplay.base.shortening import shorten
 from pyplay.language.templating.filters.errors import FilterError
 
 if TYPE_CHECKING:
@@ -74,8 +75,7 @@ def type_name(value: object) -> str:
 
 def short_repr(value: object, limit: int = 80) -> str:
     """Return `value` for a message: its repr, cut to `limit` characters."""
-    text = repr(str(value) if isinstance(value, str) else value)
-    return text if len(text) <= limit else text[: limit - 1] + "…"
+    return shorten(repr(str(value) if isinstance(value, str) else value), limit)
 
 
 def freeze(value: Any) -> Any:
