@@ -349,7 +349,10 @@ def carry_out(
         is_saved=bool(proposal.fingerprint),
     )
     with (
-        reopened(proposal, lambda: open_project(run, caller, earlier=earlier)) as (project, console),
+        reopened(proposal, lambda: open_project(run, replace(caller, is_brief=True), earlier=earlier)) as (
+            project,
+            console,
+        ),
         console.reporting(),
     ):
         watch(project, console)

@@ -73,6 +73,11 @@ class ReporterFactory:
         """
         return replace(self, output=self.output.on_stderr()) if stdout_reporter in MACHINE_READABLE else self
 
+    def brief(self) -> ReporterFactory:
+        """Return the factory for reporters that omit what changes nothing, unless a setting asks for it."""
+        unset = (name for name in ("ok", "skipped", "included") if f"display_{name}_hosts" not in self.settings.origins)
+        return replace(self, display_options=replace(self.display_options, brief=True, **dict.fromkeys(unset, False)))
+
     def make(self, name: str) -> Reporter:
         """Return a new reporter. `name` must be in `names.STDOUT_REPORTERS` or `names.ADDITIONAL_REPORTERS`."""
         return self._default(**_VARIANTS[name]) if name in _VARIANTS else getattr(self, f"_{name}")()

@@ -50,6 +50,7 @@ class Console:
     - `choose` selects the reporters from the settings. The default selects the reporters of a playbook run.
     - If `core_form` is true, warnings start with ansible-core's prefix, `[WARNING]:`.
     - If `live` is true, the lines of commands are shown while they run.
+    - If `is_brief` is true, the default reporter omits the tasks that change nothing, except in the log and with -v.
     - `warned` collects the warnings that were shown, so that none is shown twice.
 
     If the command is recorded in the history, the attribute `history` returns its recorder. If it runs tasks,
@@ -65,9 +66,10 @@ class Console:
         *,
         core_form: bool = False,
         live: bool = False,
+        is_brief: bool = False,
         warned: set[tuple[str, str]] | None = None,
     ) -> None:
-        self._core_form, self._live = core_form, live
+        self._core_form, self._live, self._is_brief = core_form, live, is_brief
         self._warned = set[tuple[str, str]]() if warned is None else warned
         self._settings, self._options, self._choose = settings, options, choose
         self._secrets, self._mask = secrets, secrets.mask
@@ -115,16 +117,19 @@ class Console:
         return fanout
 
     def _stdout_reporters(self, factory: ReporterFactory) -> Sequence[Reporter]:
-        """Return the main reporter. If its form is that for a terminal, a second one writes the usual log."""
+        """Return the main reporter. If it is brief or made for a terminal, a second one writes the usual log."""
         name = self.choice.stdout
-        if not (self._explains_failures or (self._is_for_person and name == "minimal")):
+        is_brief = self._is_brief and name == "default" and not self._options.verbosity
+        is_for_terminal = self._explains_failures or (self._is_for_person and name == "minimal")
+        if not (is_brief or is_for_terminal):
             return [factory.make(name)]
         self._repeats.log = lambda _text: None  # the log has a reporter of its own
-        on_terminal = replace(factory, output=self.unlogged_output).for_terminal(name)
+        unlogged = replace(factory.brief() if is_brief else factory, output=self.unlogged_output)
+        shown = unlogged.for_terminal(name) if is_for_terminal else unlogged.make(name)
         if self._log is None:
-            return [on_terminal]
+            return [shown]
         log_only = replace(self.output, out=self.log, err=self.log, warned=set(self._warned), repeats=None)
-        return [on_terminal, replace(factory, output=log_only).make(name)]
+        return [shown, replace(factory, output=log_only).make(name)]
 
     @property
     def summarized_hosts(self) -> Collection[str]:

@@ -39,6 +39,7 @@ def open_project(
         choose_reporters,
         core_form=caller.core_form,
         live=caller.live,
+        is_brief=caller.is_brief,
         warned=project.warned,
     )
     console.project = project

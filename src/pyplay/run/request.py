@@ -116,6 +116,7 @@ class Caller:
         warnings: Its own warnings, such as those about deprecated options.
         zygote: The process that will fork the workers, if it is already running.
         is_pull: It runs a playbook that this machine has pulled for itself.
+        is_brief: The default reporter omits the tasks that change nothing, unless the run is verbose.
         live: The output of commands is shown while they run.
         reporters: They get the events of the run, besides the reporters that the settings select.
         settings: The settings to use instead of those of the environment and the configuration file.
@@ -125,6 +126,7 @@ class Caller:
     core_form: bool = False
     exports_variables: bool = False
     is_pull: bool = False
+    is_brief: bool = False
     live: bool = False
     warnings: Sequence[Diagnostic] = ()
     zygote: Zygote | None = None

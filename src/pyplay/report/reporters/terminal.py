@@ -151,11 +151,9 @@ class TerminalReporter(TextReporter):
             number = failed.setdefault(ended.task_id, len(failed))
             self._summary.setdefault((title, failure.reason), {})[ended.host] = number
 
-    def _flush_banner(self) -> None:
-        """Write the task's banner. A name that is wider than the usual banner is wrapped."""
-        if self._pending_banner:
-            replace(self._output, columns=self._output.width + 1).wrapping().line(self._pending_banner)
-            self._pending_banner = ""
+    def _write_banner(self, banner: str) -> None:
+        """Write a banner. A name that is wider than the usual banner is wrapped."""
+        replace(self._output, columns=self._output.width + 1).wrapping().line(banner)
 
     def _write_failure_line(self, text: str, colour: str) -> None:
         """Write a part of a failure, wrapped to the terminal."""

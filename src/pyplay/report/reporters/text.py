@@ -57,7 +57,7 @@ class TextReporter(Reporter):
         self._warner = Warner(output)
         self._failures = FailureFormatter(output.safe_error if display_options.failed_stderr else output.safe)
         self._task = TaskStart(name="")
-        self._pending_banner = ""
+        self._pending_banner = self._pending_play = ""
         self._items_shown: set[str] = set()  # hosts for which a loop item of the current task was printed
 
     # -- the run -------------------------------------------------------------------------------------------------
@@ -74,7 +74,9 @@ class TextReporter(Reporter):
         """Write the play's banner. If the previous task's banner is still delayed, it is discarded."""
         self._pending_banner = ""
         title = self._output.safe(f"PLAY [{play.name}]") if play.name else "PLAY"
-        self._write_line(f"\n{format_banner(title + self._check_mode_marker(play), self._output.width)}")
+        self._pending_play = f"\n{format_banner(title + self._check_mode_marker(play), self._output.width)}"
+        if not self._display_options.brief:
+            self._flush_banner()
 
     def no_hosts_matched(self, event: Event) -> None:
         """Report that the play is skipped."""
@@ -127,7 +129,7 @@ class TextReporter(Reporter):
 
     def run_ended(self, event: RunEnd) -> None:
         """Write the recap, one line per host in order of name."""
-        self._pending_banner = ""
+        self._pending_banner = self._pending_play = ""
         self._write_line(f"\n{format_banner('PLAY RECAP', self._output.width)}")
         for line in self._recap_lines(event.stats):
             self._write_line(line)
@@ -175,7 +177,7 @@ class TextReporter(Reporter):
             if item.diff:
                 self._show_diff(result, private=item.private)
             state = "changed" if result.get("changed") else "ok"
-            if state == "changed" or self._display_options.ok:
+            if state == "changed" or self._shows_ok(action):
                 always = not item.private and is_verbose(result)
                 self._write_line(
                     f"{state}: [{host}] => (item={label}){self._values_suffix(shown, action, always=always)}", state
@@ -255,7 +257,7 @@ class TextReporter(Reporter):
         if result.diff:
             self._show_diff(result.result, private=result.private)
         state = "changed" if result.changed else "ok"
-        if state == "changed" or self._display_options.ok:
+        if state == "changed" or self._shows_ok(action):
             always = not result.private and is_verbose(result.result)
             self._write_line(f"{state}: [{host}]{self._values_suffix(shown, action, always=always)}", state)
 
@@ -271,6 +273,9 @@ class TextReporter(Reporter):
             self._warner.warn(diagnostic)
 
     # -- helpers -------------------------------------------------------------------------------------------------
+
+    def _shows_ok(self, action: str) -> bool:
+        return self._display_options.ok or (self._display_options.brief and is_debug(action))
 
     def _check_mode_marker(self, event: PlayStart | TaskStart) -> str:
         return " [CHECK MODE]" if self._display_options.check_mode_markers and event.check_mode else ""
@@ -322,9 +327,12 @@ class TextReporter(Reporter):
         return self._output.safe(values)
 
     def _flush_banner(self) -> None:
-        if self._pending_banner:
-            self._output.line(self._pending_banner)
-            self._pending_banner = ""
+        for banner in filter(None, (self._pending_play, self._pending_banner)):
+            self._write_banner(banner)
+        self._pending_banner = self._pending_play = ""
+
+    def _write_banner(self, banner: str) -> None:
+        self._output.line(banner)
 
     def _write_line(self, text: str, colour: str = "") -> None:
         self._flush_banner()
