@@ -282,6 +282,12 @@ def test_a_row_names_the_task_and_the_first_line_without_secrets(pyplay, status)
     assert ("at 'Build': no " in page, "hunter" in page + a) == (True, False)
 
 
+def test_a_shortened_note_shows_that_it_was_cut(pyplay, status) -> None:
+    Site(pyplay).write(play({"name": "Build", "fail": {"msg": "word " * 60}}, hosts="a"))
+    pyplay(*RUN)
+    assert "word word…" in status("-i", "hosts").out
+
+
 def test_the_note_of_a_failed_command_has_its_last_line_of_stderr(pyplay, status) -> None:
     script = "echo a warning >&2; echo disk full for {{ ansible_password }} >&2; exit 3"
     Site(pyplay).write(play({"name": "Build", "shell": script}, hosts="a"))
