@@ -68,7 +68,7 @@ test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACL
 # The generated modules, projects and applies under two commits: OLD, by default the last release, and NEW, by default the working tree.
 # PARTS names some modules, `projects` or `applies`. CASES, FIRST and WHERE are as for test-modules.
 test-release: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
+	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity:tests/support LAB_DIR=$(LAB_DIR) \
 		$(if $(filter local,$(WHERE)),,lab/with-hosts) $(BIN)/python -m releases $(if $(OLD),--old $(OLD)) $(if $(NEW),--new $(NEW)) \
 		$(if $(FIRST),--first $(FIRST)) $(if $(CASES),--count $(CASES)) $(if $(WHERE),--where $(WHERE)) $(PARTS)
 
@@ -104,11 +104,6 @@ search:
 # Adds what this machine has compared with ansible-core to tests/parity/agreed.txt.
 agreed:
 	. .venvs/environment && LC_ALL=C sort -u -o tests/parity/agreed.txt tests/parity/agreed.txt "$$PYPLAY_AGREED"
-
-# Records the sampled cases of COMMIT, which must have passed CI on main. Every other case runs in each sample.
-.PHONY: landed
-landed: $(VENV)/.installed-dev
-	. .venvs/environment && $(BIN)/python tests/support/record_landed.py $(COMMIT)
 
 # COUNT small changes to the source, chosen by SEED, and those of them that no test notices. It needs .ci/setup.
 mutants: $(VENV)/.installed-all

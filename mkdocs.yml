@@ -100,6 +100,8 @@ nav:
       - internals/architecture.md
       - internals/code-paths.md
       - internals/adding.md
+      - internals/testing.md
+      - internals/releasing.md
       - internals/glossary.md
       - internals/scheduler.md
       - internals/workers.md

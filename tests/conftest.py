@@ -15,6 +15,7 @@ import pytest
 import seeds
 import selection
 import skips
+from baseline import has_baseline
 from bench import Bench
 from command_line import CommandLine
 from hypothesis import HealthCheck, settings
@@ -72,7 +73,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         _check_complete(items, passed)
     chosen = items
     if (commits := config.getoption("sample")) is not None:
-        chosen = selection.sampled(items, commits, whole=config.getoption("whole"))
+        chosen = selection.sampled(items, commits, config.rootpath, whole=config.getoption("whole"))
     if config.getoption("search"):
         chosen = selection.searched(items, seeds.SEED)
     chosen = [item for item in chosen if item.nodeid not in passed or item.get_closest_marker("equipped")]
@@ -123,6 +124,8 @@ def pytest_terminal_summary(terminalreporter, config: pytest.Config):
         terminalreporter.write_line(
             f"{'Sweeps' if config.getoption('whole') else 'Tables'} were sampled with --sample={commits}"
         )
+        if not has_baseline(config.rootpath):
+            terminalreporter.write_line("Git lacks the last release, so new cases were sampled like the others.")
     if skipped := terminalreporter.stats.get("skipped"):
         terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))
     if seeds.is_time_up():

@@ -10,7 +10,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from selection import COMMITS_PER_TURN, MAX_COMMITS_SINCE_LANDED, function_of, is_due, read_landed
+from selection import COMMITS_PER_TURN, function_of, is_due
 
 HERE = Path(__file__).parent
 
@@ -21,13 +21,6 @@ def test_each_case_has_its_turn_however_many_commits_land_at_once(landing, step)
     turns = {commits // COMMITS_PER_TURN for commits in range(1000, 1000 + step * COMMITS_PER_TURN, landing)}
     for number in range(100):
         assert sum(is_due(f"{number:x}", step, turn) for turn in turns) == 1
-
-
-def test_the_record_of_landed_cases_is_recent():
-    """Otherwise ever more cases would count as new. A tree without a history has nothing to compare."""
-    count = subprocess.run("git rev-list --count HEAD", shell=True, cwd=HERE, capture_output=True, check=False).stdout
-    advice = "run `make landed COMMIT=...` with the newest commit of main that has passed CI"
-    assert int(count or 0) - read_landed()[0] <= MAX_COMMITS_SINCE_LANDED, advice
 
 
 TESTS = """
@@ -53,6 +46,11 @@ def test_another(row): pass
 """
 
 
+def release(directory, files):
+    git = f"git init -q && git add {files} && git -c user.name=a -c user.email=a@b commit -qm a && git tag v1"
+    subprocess.run(git, shell=True, cwd=directory, env={"PATH": os.environ["PATH"]}, check=True)
+
+
 @pytest.fixture
 def suite(tmp_path):
     """Return a function that runs `TESTS` under our conftest.py, and returns how that has ended and what has passed."""
@@ -61,13 +59,14 @@ def suite(tmp_path):
     shutil.copy(HERE.parent / "pyproject.toml", tmp_path)
     (tmp_path / "test_x.py").write_text(TESTS)
     support.mkdir()
-    for name in "selection.py", "case_digests.py", "record_landed.py":
+    for name in "selection.py", "case_digests.py", "baseline.py":
         shutil.copy(HERE / "support" / name, support)
-    (support / "landed_cases.txt").write_text("0 commits\n")
+    (tmp_path / "CHANGELOG.md").write_text("## 1.0 (today, commit v1)\n")
 
     def run(*words, **variables):
         argv = [sys.executable, "-m", "pytest", "-q", f"--passed={passed}", "test_x.py", *words]
-        environ = {"PYTHONPATH": f"{support}:{HERE}/support:{HERE.parent}/examples", **variables}
+        search_path = f"{support}:{HERE}/support:{HERE.parent}/examples"
+        environ = {"PATH": os.environ["PATH"], "PYTHONPATH": search_path, **variables}
         done = subprocess.run(argv, cwd=tmp_path, env=environ, capture_output=True, text=True, check=False)
         return done, [line.partition("::")[2] for line in passed.read_text().splitlines()]
 
@@ -75,7 +74,9 @@ def suite(tmp_path):
 
 
 @pytest.mark.long
-def test_a_run_is_complete_once_every_function_that_is_not_heavy_has_passed(suite):
+@pytest.mark.needs("git")
+def test_a_run_is_complete_once_every_function_that_is_not_heavy_has_passed(suite, tmp_path):
+    release(tmp_path, "pyproject.toml")  # so all cases are new
     _, passed = suite("--sample=7", "-m", "not long")
     assert len(passed) == 42
     done, _ = suite("--complete")
@@ -139,23 +140,20 @@ def test_stems(stem): pass
     [object(), sys.executable, __file__],
 ], ids="abc")
 def test_code(row): pass
-
-@pytest.mark.parametrize("row", [os.urandom(8) for _ in range(9)], ids=range(9))
-def test_unstable(row): pass
 """
 
 
 @pytest.mark.long
 @pytest.mark.needs("git")
-def test_new_and_changed_cases_run_until_they_are_recorded_as_landed(suite, tmp_path):
+def test_new_and_changed_cases_run_until_they_are_released(suite, tmp_path):
     tests, data = tmp_path / "tests/test_y.py", tmp_path / "tests/data"
     data.mkdir(parents=True)
     tests.write_text(TABLES)
     for number in range(9):
         (data / f"d{number}.yml").write_text("old")
-    git = "git init -q && git add tests pyproject.toml && git -c user.name=a -c user.email=a@b commit -qm a"
-    subprocess.run(git, shell=True, cwd=tmp_path, env={"PATH": os.environ["PATH"]}, check=True)
-    subprocess.run([sys.executable, "support/record_landed.py", "HEAD"], cwd=tmp_path, check=True)
+    assert "Git lacks the last release" in suite("--sample=0", tests)[0].stdout
+    (tmp_path / "passed").write_text("")
+    release(tmp_path, "tests pyproject.toml")
 
     def sample():
         done, _ = suite("--sample=0", "--collect-only", tests)
@@ -163,7 +161,7 @@ def test_new_and_changed_cases_run_until_they_are_recorded_as_landed(suite, tmp_
 
     before = sample()
     counts = Counter(map(function_of, before))
-    assert len(counts) == 6
+    assert len(counts) == 5
     assert max(counts.values()) <= 2
 
     edited = TABLES.replace('"second"', '"third"').replace('[{"n"', '[{"new": 1}, {"new": 2}] + [{"n"')

@@ -26,11 +26,6 @@ def digest_of_values(item):
     return _digest(f"{item.path.name} {item.originalname} {text}")
 
 
-def digest_of_id(item):
-    """Return the digest for a case whose values differ from run to run."""
-    return _digest(f"{item.path.name} {item.name}")
-
-
 def _digest(text):
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:10]
 

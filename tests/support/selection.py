@@ -1,22 +1,20 @@
 """Which tests a run takes, by their markers alone. Every function runs; a table whose cases are costly is sampled.
 
-A sample has every case that is not in `LANDED`, and those of the others whose turn it is.
+A sample has every case that is new or changed since the last release, and those of the others whose turn it is.
 """
 
 from __future__ import annotations
 
 import hashlib
 from collections import Counter, defaultdict
-from pathlib import Path
 
-from case_digests import digest_of_id, digest_of_values
+from baseline import has_baseline, released_cases
+from case_digests import digest_of_values
 
 COSTLY = ("long", "lab", "parity")
 SEARCHED = ("generated", "hypothesis", "sweep")  # hypothesis marks its tests itself
 USUAL_STEP = 32
-LANDED = Path(__file__).with_name("landed_cases.txt")
 COMMITS_PER_TURN = 200  # the most that land at once, so that no turn is skipped
-MAX_COMMITS_SINCE_LANDED = 2 * COMMITS_PER_TURN
 
 
 def function_of(node_id):
@@ -54,38 +52,34 @@ def is_sampled(table):
     return len(table) > 1 and any(_step(item) > 1 for item in table)
 
 
-def read_landed():
-    """Return the number of commits up to the one that `LANDED` describes, and the digests of that commit's cases."""
-    header, *lines = LANDED.read_text().splitlines()
-    return int(header.split()[0]), {digest for line in lines for digest in line.split()[1:]}
-
-
 def is_due(digest, step, turn):
-    """Whether a landed case runs in this turn. It does once in `step` turns, whatever happens to the other cases."""
+    """Whether a released case runs in this turn. It does once in `step` turns, whatever happens to the other cases."""
     return (int(digest, 16) + turn) % step == 0
 
 
-def _sample(table, turn, landed):
-    """Return the cases that are new, changed or due. If there is none, the cases take turns at being the only one."""
+def _sample(table, turn, released):
+    """Return the cases that are new, changed or due. If there is none, the cases take turns at being the only one.
+
+    If the `released` cases are unknown, none counts as new.
+    """
     chosen = []
     for item in table:
         digest = digest_of_values(item)
-        if digest not in landed:
-            digest = digest_of_id(item)
-        if digest not in landed or is_due(digest, _step(item), turn):
+        if (released is not None and digest not in released) or is_due(digest, _step(item), turn):
             chosen.append(item)
     return chosen or [table[turn % len(table)]]
 
 
-def sampled(items, commits, *, whole=False):
-    """Return the items that run when the history has that many `commits`.
+def sampled(items, commits, root, *, whole=False):
+    """Return the items that run when the history of the checkout at `root` has that many `commits`.
 
     With `whole`, only the sweeps are sampled, and the heavy tests run too.
     """
-    _, landed = read_landed()
+    files = {table[0].path for table in tables(items) if is_sampled(table)}
+    released = released_cases(root, files) if files and has_baseline(root) else None
     chosen = set()
     for table in tables(items):
-        chosen.update(_sample(table, commits // COMMITS_PER_TURN, landed) if is_sampled(table) else table)
+        chosen.update(_sample(table, commits // COMMITS_PER_TURN, released) if is_sampled(table) else table)
     return [item for item in items if item in chosen or (whole and not item.get_closest_marker("sweep"))]
 
 

@@ -38,12 +38,6 @@ def numbers(version: str) -> tuple[int, ...]:
     return tuple(map(int, re.findall(r"\d+", version)[:3]))
 
 
-def last_release() -> str:
-    """Return the commit of the newest release whose commit the changelog names."""
-    changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
-    return re.findall(r"^## .*, commit (\w+)\)$", changelog, re.MULTILINE)[0]
-
-
 def install(revision: str) -> Release:
     """Return the pyplay of a git revision. It is installed once, with its own pinned libraries."""
     command = ["git", "-C", ROOT, "rev-parse", "--verify", "--quiet", f"{revision}^{{commit}}"]
