@@ -28,8 +28,8 @@ def has_baseline(root):
 
 
 def released_cases(root, files):
-    """Return the digests of the cases that the test `files` had in the last release."""
-    names = sorted(str(file.relative_to(root)) for file in files)
+    """Return the digests of the cases that the test `files` had in the last release, in any directory."""
+    names = sorted({file.name for file in files})
     commit = last_release(root)
     # Tables depend on the Python, and on the programs that `.ci/setup` provides.
     provided = sorted(name for name in os.environ if name.startswith("PYPLAY_"))
@@ -49,7 +49,7 @@ def _collect(root, commit, names):
         tree.mkdir()
         archive = subprocess.run(["git", "archive", commit], cwd=root, stdout=subprocess.PIPE, check=True).stdout
         subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
-        existing = [name for name in names if (tree / name).exists()]
+        existing = [path for path in (tree / "tests").rglob("test_*.py") if path.name in names]
         if not existing:
             return ""
         environment = os.environ | {"PYTHONPATH": str(tree / "src"), "PYTEST_ADDOPTS": ""}
