@@ -217,9 +217,19 @@ class Project:
         self.settings = self.settings.changed(retry_files_enabled=False)
         self.inventory = inventory
 
-    def load_inventory(self, *, fresh: bool = True) -> Inventory:
-        """Load the inventory from its sources. If `fresh` is true, the caches of inventory plugins are bypassed."""
-        return self._with_plugin_variables(self.parse_inventory(self.options.inventory_sources, self.warn, fresh=fresh))
+    def reload_inventory(self) -> Inventory | None:
+        """Load the inventory again, without the caches of plugins. Raises AuthorError.
+
+        The job that applies a plan may lack a script or its credentials. It then keeps its inventory, and gets None.
+        """
+        inventory = self.parse_inventory(self.options.inventory_sources, self.warn, fresh=True)
+        lost = [name for name, is_read in self.inventory.parsed.items() if is_read and not inventory.parsed.get(name)]
+        if lost and not inputs.view().is_live:
+            message = f"the inventory is not refreshed, because {lost[0]} can no longer be read"
+            hint = "if the playbook changes the inventory, give this job the access that the plan had"
+            self.warn(Diagnostic("saved-result", message, help=hint, severity=Severity.WARNING))
+            return None
+        return self._with_plugin_variables(inventory)
 
     def parse_inventory(self, sources: Sequence[str], warn: Callable[[Diagnostic], None], *, fresh: bool) -> Inventory:
         """Return the inventory of `sources`, without the variables of vars plugins. Raises AuthorError."""

@@ -233,7 +233,7 @@ def run_plays(
         reporter=Announcer(console.reporter, loader.tasks, detailed=callbacks is not None),
         terminal=terminal,
         stepper=Stepper(terminal, active=project.options.step),
-        reload_inventory=project.load_inventory,
+        reload_inventory=project.reload_inventory,
         encrypt=hash_answer,
         read_file=loader.read_file,
         finishes=OptionTables(project.search).finishes,

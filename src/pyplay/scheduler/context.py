@@ -167,7 +167,7 @@ class RunContext:
         recorder: Records changes to variables, and passes them on to the workers.
         changes: Applies changes to the inventory.
         stepper: Asks the questions of --step.
-        reload_inventory: Rereads all inventory sources.
+        reload_inventory: Rereads all inventory sources. Returns None if the inventory is to stay as it is.
         encrypt: Hashes the answer to a `vars_prompt`.
         read_file: Loads a YAML file, once per run. Raises PlaybookError.
         playbook_ended: Called with each finished playbook and the hosts that have failed or are unreachable.
@@ -192,7 +192,7 @@ class RunContext:
     reporter: Announcer
     terminal: Terminal
     stepper: Stepper
-    reload_inventory: Callable[[], Inventory]
+    reload_inventory: Callable[[], Inventory | None]
     encrypt: Callable[[str, Mapping[str, Any]], str]
     read_file: Callable[[str], Any]
     playbook_ended: Callable[[str, Sequence[str]], object]

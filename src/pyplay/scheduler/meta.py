@@ -79,7 +79,8 @@ def _act(name: str, batch: Batch, task: Task, hosts: Sequence[str]) -> None:
     match name:
         case "refresh_inventory":
             with inputs.view().live():  # run inventory scripts and plugins again, even while a plan is applied
-                context.changes.refresh(context.reload_inventory())
+                if (inventory := context.reload_inventory()) is not None:
+                    context.changes.refresh(inventory)
         case "clear_facts":
             context.recorder.write_all(batch.hosts, "reset", {"facts": True})
         case "clear_host_errors":

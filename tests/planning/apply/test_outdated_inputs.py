@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import time
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 
@@ -10,6 +11,7 @@ from pretended_hosts import pretend_hosts
 from random_projects.applies import APPLY, RECAP
 from random_projects.changed_inputs import KINDS, changing_project
 from seeds import seeds
+from waiting import wait_until
 from web import serving
 
 pytestmark = pytest.mark.long
@@ -174,6 +176,68 @@ def test_a_plan_writes_no_password_file(pyplay, files):
     succeed(pyplay, "apply", "x.plan", "--strict")
     assert f"${text_of(pyplay, 'secrets/db').split('salt=')[1].strip()}$" in text_of(pyplay)
     assert "Nothing to do" in succeed(pyplay, "plan", "site.yml")
+
+
+def test_a_new_password_is_planned_once_for_all_hosts(pyplay):
+    line = {"path": TOP + "env-{{ inventory_hostname }}", "regexp": "^PW=", "line": "PW={{ lookup('password', 'db') }}"}
+    files = {f"env-web{number}": "PW=old\n" for number in (1, 2, 3)}
+    write(pyplay, [{"lineinfile": line}, store("lookup('password', 'db')") | {"run_once": True}], files, hosts=3)
+    planned = succeed(pyplay, "plan", "site.yml", "-o", "x.plan", "--diff")
+    assert "1 to create, 3 to update" in planned
+    applied = succeed(pyplay, "apply", "x.plan", "--strict", "--diff")
+    password = text_of(pyplay)
+    assert {text_of(pyplay, name) for name in files} == {"PW=" + text_of(pyplay, "db")} == {f"PW={password}\n"}
+    assert password not in planned + applied
+
+
+@pytest.mark.parametrize(("command", "is_kept"), [("true", True), ("rm db", False)])
+def test_a_stored_password_is_replaced_only_if_the_apply_deletes_it(pyplay, command, is_kept):
+    write(
+        pyplay,
+        [{"command": command, "delegate_to": "localhost"}, store("lookup('password', 'db')")],
+        {"db": "stored-password\n"},
+    )
+    succeed(pyplay, "plan", "site.yml", "-o", "x.plan")
+    if is_kept:
+        (pyplay.root / "db").unlink()  # as in another job
+    succeed(pyplay, "apply", "x.plan")
+    assert (text_of(pyplay) == "stored-password") == is_kept
+
+
+@pytest.mark.parametrize("later", ["ansible_facts.date_time.epoch", "lookup('pipe', 'date +%s')"])
+def test_facts_and_later_reads_have_one_clock(pyplay, later):
+    gather = {"setup": {"gather_subset": ["!all", "!min", "date_time"]}}
+    first = {"set_fact": {"first": "{{ ansible_facts.date_time.epoch }}"}}
+    write(pyplay, [gather, first, IDLE, *[gather] * ("facts" in later), store(f"first ~ ' ' ~ {later}")])
+    succeed(pyplay, "plan", "site.yml", "-o", "x.plan")
+    planned_by = int(time.time())
+    wait_until(lambda: int(time.time()) > planned_by)
+    succeed(pyplay, "apply", "x.plan")
+    assert min(map(int, text_of(pyplay).split())) > planned_by
+
+
+def test_a_fact_that_has_differed_before_the_first_change_stops_the_apply(pyplay):
+    gather = {"setup": {"gather_subset": ["!all", "!min", "env"]}}
+    change = {"copy": {"dest": TOP + "motd", "content": "hello"}}
+    write(pyplay, [gather, change, gather, store("ansible_facts.env.ROLE")])
+    assert pyplay("plan", "site.yml", "-o", "x.plan", ROLE="replica").code == 0
+    assert (pyplay("apply", "x.plan", ROLE="primary").code, (pyplay.root / "stored").exists()) == (6, False)
+
+
+def test_strict_continues_if_a_new_result_makes_no_difference(pyplay):
+    write(pyplay, [RENEW, store("lookup('pipe', 'cat token') | length")])
+    succeed(pyplay, *APPLY, "site.yml", "--strict")
+    assert text_of(pyplay) == "3"
+
+
+def test_a_refresh_keeps_the_hosts_of_a_source_that_the_apply_cannot_read(pyplay):
+    script = """#!/bin/sh\ntest -e credentials && echo '{"pool": ["b1", "b2"], "_meta": {"hostvars": {}}}'\n"""
+    tasks = [IDLE, {"meta": "refresh_inventory"}, store("groups.pool | default([]) | join(',')")]
+    write(pyplay, tasks, {"cloud": script, "credentials": ""})
+    succeed(pyplay, "plan", "site.yml", "-i", "hosts", "-i", "cloud", "-l", "web1", "-o", "x.plan")
+    (pyplay.root / "credentials").unlink()
+    done = pyplay("apply", "x.plan")
+    assert (done.code, text_of(pyplay), "warning[saved-result]" in done.err) == (0, "b1,b2", True)
 
 
 def test_a_plan_makes_no_temporary_file(pyplay):

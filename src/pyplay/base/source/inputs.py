@@ -67,6 +67,8 @@ class InputView:
     """Whether this process is a cluster's worker, and so runs on another machine than the controller."""
     began: dt.datetime | None = None
     """The local time at which the plan was made, or None in a plain run."""
+    seed = ""
+    """A secret from which a plan's workers and its apply derive the same new passwords. Empty in a plain run."""
 
     def query_path(self, function: Callable[[Any], T], path: StrPath) -> T:
         """Return `function(path)`, where `function` inspects the file system, like `os.stat`. Raises OSError."""

@@ -99,7 +99,7 @@ class NotingView(inputs.InputView):
 
     def __init__(self, own: inputs.InputView, is_installed: Callable[[str], bool]) -> None:
         self._own, self._is_installed = own, is_installed
-        self.is_live, self.is_remote, self.began = own.is_live, own.is_remote, own.began
+        self.is_live, self.is_remote, self.began, self.seed = own.is_live, own.is_remote, own.began, own.seed
 
     def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
         """See `InputView`."""

@@ -80,7 +80,7 @@ class ControllerView(inputs.InputView):
 
     def follow(self, own: inputs.InputView) -> None:
         """Record and replay answers with `own`, a copy of the controller's view."""
-        self._own, self.is_live, self.began = own, own.is_live, own.began
+        self._own, self.is_live, self.began, self.seed = own, own.is_live, own.began, own.seed
 
     def forget(self) -> None:
         """Make the cached replies stale, because the controller's files may have changed."""

@@ -68,6 +68,7 @@ class Snapshot:
         projects: The directories of the playbooks.
         roles: The directories of their roles.
         secrets: The strings in the records that must be masked in output.
+        seed: See `InputView.seed`.
     """
 
     directory: str
@@ -76,6 +77,7 @@ class Snapshot:
     projects: tuple[str, ...] = ()
     roles: tuple[str, ...] = ()
     secrets: tuple[str, ...] = ()
+    seed: str = ""
 
     def without_passwords(self) -> Snapshot:
         """Return the snapshot without its password records, so that it can be saved."""

@@ -40,6 +40,7 @@ OBSERVED_LOOKUP = "observed-lookup"
 LOOKUP_WRITES = "lookup-writes"
 """The kind of record that says that a lookup of the apply will write a file."""
 _READ_AGAIN = "read-again"
+_CLOCK_MARK = (_READ_AGAIN, "clock")
 _LABEL = "source"
 _MAX_HASHED_BYTES = 1 << 20
 _DATE_COMMAND = re.compile(r"""(/usr)?(/bin/)?date( +(-u|--utc|-I\w*|--iso-8601\S*|-R|['"]?\+[^;|&$`<>\n]*))*""")
@@ -86,7 +87,17 @@ def is_observation(call: Call) -> bool:
 
 def _mark_of(call: Call) -> inputs.Question:
     """All reads of the clock share one mark. With two clocks, a duration would include the age of the plan."""
-    return (_READ_AGAIN, "clock" if tells_time(call.question) else call.question)
+    return _CLOCK_MARK if tells_time(call.question) else (_READ_AGAIN, call.question)
+
+
+def read_clock_again() -> None:
+    """Record that the apply reads the time after a possible change. It then never uses the plan's time."""
+    inputs.constant(_CLOCK_MARK, lambda: True)
+
+
+def is_clock_read_again() -> bool:
+    """Whether the apply uses its own time, also in facts."""
+    return inputs.constant(_CLOCK_MARK, bool)
 
 
 def read_again(call: Call) -> None:
@@ -95,7 +106,7 @@ def read_again(call: Call) -> None:
     if inputs.view().is_live or replay_key is NESTED:
         return
     inputs.constant(_mark_of(call), lambda: True)
-    if call.kind == "lookup" and not tells_time(call.question):
+    if asks_outside(call) and not tells_time(call.question):
         host, address, _item = (replay_key and replay_key.name) or ("", "", None)
         with suppress(UndefinedError, ValueError):  # an argument with an undefined value in it, or a cycle
             lookup = ObservedLookup(key_of(call.question), call.name, *call.arguments, host, address)

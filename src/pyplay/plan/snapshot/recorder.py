@@ -59,7 +59,8 @@ class Recorder(SnapshotView):
     """Records what is read from now on."""
 
     def __init__(self) -> None:
-        self.blank = Snapshot(directory=os.getcwd(), began=dt.datetime.now().astimezone(), records={})
+        began = dt.datetime.now().astimezone()
+        self.blank = Snapshot(directory=os.getcwd(), began=began, records={}, seed=os.urandom(32).hex())
         super().__init__(self.blank)
         self._new_keys: list[str] = []  # of the records that `take_records` has not yet handed over
         self._size = 0  # the bytes of all recorded files

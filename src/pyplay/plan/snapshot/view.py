@@ -111,6 +111,7 @@ class SnapshotView(inputs.InputView, ABC):
 
     def __init__(self, snapshot: Snapshot) -> None:
         self.began = snapshot.began.replace(tzinfo=None)
+        self.seed = snapshot.seed
         self.records = dict(snapshot.records)
         self._vault: VaultSecrets | None = None
         self._directory = snapshot.directory

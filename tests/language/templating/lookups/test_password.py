@@ -10,6 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.password import StoredPassword, password
 
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def call(tmp_path: Path) -> LookupCall:
-    return LookupCall(SimpleNamespace(search_path=[], basedir=str(tmp_path)))  # type: ignore[arg-type]
+    return LookupCall(SimpleNamespace(search_path=[], basedir=str(tmp_path), environment=TemplateEnvironment))  # type: ignore[arg-type]
 
 
 def test_a_password_is_made_once_and_kept(call: LookupCall, tmp_path: Path) -> None:

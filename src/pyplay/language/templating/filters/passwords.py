@@ -7,7 +7,7 @@ import re
 import sys
 import threading
 from functools import lru_cache
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass
@@ -15,6 +15,9 @@ from pyplay.base.source import inputs
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
+
+if TYPE_CHECKING:
+    from random import Random
 
 _SALT_ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 _SALT_CHARACTERS = re.compile(r"[./0-9A-Za-z]*")
@@ -83,9 +86,9 @@ def find_scheme(hashtype: str) -> Scheme:
         raise FilterError(f"password_hash does not support {hashtype!r}", help=f"one of {supported}") from error
 
 
-def new_salt(length: int) -> str:
+def new_salt(length: int, source: Random | None = None) -> str:
     """Return a random salt of `length` characters."""
-    source = inputs.random_source("salt")
+    source = source or inputs.random_source("salt")
     return "".join(source.choice(_SALT_ALPHABET) for _ in range(length))
 
 
@@ -95,7 +98,7 @@ def resolve_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
     Raises FilterError if the salt or size is not valid for `scheme`.
     """
     if not salt:
-        return _new_salt(scheme, _validate_size(scheme, size))
+        return salt_for(scheme, _validate_size(scheme, size))
     if not isinstance(salt, str):
         raise FilterError(f"the salt must be a string, not {type_name(salt)}", help="quote it")
     if not _SALT_CHARACTERS.fullmatch(salt):
@@ -118,10 +121,11 @@ def _validate_size(scheme: Scheme, size: Any) -> int:
     return size
 
 
-def _new_salt(scheme: Scheme, size: int) -> str:
+def salt_for(scheme: Scheme, size: int, source: Random | None = None) -> str:
+    """Return a random salt of `size` characters that is valid for `scheme`."""
     if scheme.exact_salt:  # bcrypt's 22 characters encode 128 bits, so only four values are valid for the last one
-        return new_salt(scheme.salt_length - 1) + inputs.random_source("salt").choice(".Oeu")
-    return new_salt(size)
+        return new_salt(scheme.salt_length - 1, source) + (source or inputs.random_source("salt")).choice(".Oeu")
+    return new_salt(size, source)
 
 
 def _validate_rounds(scheme: Scheme, rounds: Any) -> int | None:

@@ -9,7 +9,7 @@ import fcntl
 import os
 import random
 import string
-from typing import TYPE_CHECKING, Any, BinaryIO
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -110,41 +110,54 @@ def _lookup_term(term: str, base: PasswordSpec, call: LookupCall) -> str:
 
 def _get_password(path: str, spec: PasswordSpec, call: LookupCall) -> str:
     if path == _NULL_PATH:
-        stored = _add_hash_parameters(StoredPassword(make_password(spec)), spec)
-    elif not call.templar.environment.may_write:
-        stored = _load(path, spec)
+        stored = _completed(None, spec, random.SystemRandom())
     else:
-        inputs.note_path(path)
-        os.makedirs(os.path.dirname(os.path.abspath(path)), mode=0o700, exist_ok=True)  # noqa: PTH103
-        with _open_locked(path) as fd:
-            stored = _load_or_create(fd, spec)
+        stored = _stored_password(path, spec, may_write=call.templar.environment.may_write)
     call.keep_secret(stored.password)
     return _hash_password(stored, spec) if spec.encrypt else stored.password
 
 
-def _load(path: str, spec: PasswordSpec) -> StoredPassword:
-    """Return the stored password for a plan. Raises UnknownUseError if the file lacks any requested part."""
-    from pyplay.language.templating.unknowns.value import Unknown  # noqa: PLC0415  # only plans need it
+def _stored_password(path: str, spec: PasswordSpec, *, may_write: bool) -> StoredPassword:
+    """Return the password in the file, and generate any requested part that is missing.
 
-    inputs.note_path(path)
+    A plan writes nothing. Its apply generates the same password again, and saves that.
+    """
+    seed = inputs.view().seed
+
+    def completed(stored: StoredPassword | None) -> StoredPassword:
+        return _completed(stored, spec, random.Random(f"{seed} {path}") if seed else random.SystemRandom())  # noqa: S311  # seeded by the system
+
     inputs.refuse_special(path)
-    stored = None
-    with contextlib.suppress(FileNotFoundError), open(path, "rb") as stream:
-        stored = _read(stream)
-    if stored is None or _add_hash_parameters(stored, spec) != stored:
-        Unknown("a password that the apply generates").refuse()
-    return stored
+    saved = None  # in an apply, as the plan has found it
+    with contextlib.suppress(FileNotFoundError):
+        saved = _parse_file(inputs.read_bytes(path))
+    if saved is not None and completed(saved) == saved:
+        return saved
+    if not may_write:
+        with contextlib.suppress(FileNotFoundError), open(path, "rb") as stream:  # it may be newer than a revision
+            saved = _parse_file(inputs.read_rest(stream))
+        return completed(saved)
+    os.makedirs(os.path.dirname(os.path.abspath(path)), mode=0o700, exist_ok=True)  # noqa: PTH103
+    with _open_locked(path) as fd, open(fd, "r+b", closefd=False) as stream:
+        before = _parse_file(inputs.read_rest(stream))
+        after = completed(before or saved)
+        if after != before:
+            stream.seek(0)
+            stream.truncate()
+            stream.write(after.line().encode("utf-8", "surrogateescape"))
+            stream.flush()
+            os.fchmod(fd, 0o600)
+    return after
 
 
-def _read(stream: BinaryIO) -> StoredPassword | None:
-    line = inputs.read_rest(stream).decode("utf-8", "surrogateescape")
+def _parse_file(content: bytes) -> StoredPassword | None:
+    line = content.decode("utf-8", "surrogateescape")
     return StoredPassword.parse(line) if line.strip("\n") else None
 
 
 @contextlib.contextmanager
 def _open_locked(path: str) -> Generator[int]:
     """Open or create the file and lock it, so that concurrent callers get the same password."""
-    inputs.refuse_special(path)
     fd = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NONBLOCK | os.O_CLOEXEC, 0o600)
     try:
         fcntl.flock(fd, fcntl.LOCK_EX)
@@ -155,21 +168,10 @@ def _open_locked(path: str) -> Generator[int]:
         os.close(fd)
 
 
-def _load_or_create(fd: int, spec: PasswordSpec) -> StoredPassword:
-    """Return the stored password, first generating and saving any requested part that is missing."""
-    with open(fd, "r+b", closefd=False) as stream:
-        before = _read(stream)
-        after = _add_hash_parameters(before or StoredPassword(make_password(spec)), spec)
-        if after != before:
-            stream.seek(0)
-            stream.truncate()
-            stream.write(after.line().encode("utf-8", "surrogateescape"))
-            stream.flush()
-            os.fchmod(fd, 0o600)
-    return after
-
-
-def _add_hash_parameters(stored: StoredPassword, spec: PasswordSpec) -> StoredPassword:
+def _completed(stored: StoredPassword | None, spec: PasswordSpec, source: Random) -> StoredPassword:
+    """Return `stored` with all that `spec` needs. What is missing is drawn from `source`."""
+    password = make_password(spec, source)  # in any case, so that the salt is the same after a lookup without one
+    stored = stored or StoredPassword(password)
     if not spec.encrypt:
         return stored
     scheme = passwords.find_scheme(spec.encrypt)
@@ -178,7 +180,7 @@ def _add_hash_parameters(stored: StoredPassword, spec: PasswordSpec) -> StoredPa
         raise LookupFailed(f"lookup 'password': ident is {spec.ident}, but the file has {stored.ident}")
     if ident is None and len(scheme.idents) > 1:
         ident = scheme.idents[0]
-    return replace(stored, salt=stored.salt or passwords.resolve_salt(scheme, None), ident=ident)
+    return replace(stored, salt=stored.salt or passwords.salt_for(scheme, scheme.salt_length, source), ident=ident)
 
 
 def _hash_password(stored: StoredPassword, spec: PasswordSpec) -> str:
@@ -187,10 +189,10 @@ def _hash_password(stored: StoredPassword, spec: PasswordSpec) -> str:
     return passwords.hash_password(stored.password, scheme, salt, scheme.default_rounds, stored.ident)
 
 
-def make_password(spec: PasswordSpec) -> str:
+def make_password(spec: PasswordSpec, source: Random | None = None) -> str:
     """Generate a random password. With a seed, it is the same as ansible-core's."""
     characters = _characters(spec.chars)
-    source: Random = random.SystemRandom() if spec.seed is None else random.Random(spec.seed)  # noqa: S311
+    source = (source or random.SystemRandom()) if spec.seed is None else random.Random(spec.seed)  # noqa: S311
     return "".join(source.choice(characters) for _ in range(spec.length))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from typing import TYPE_CHECKING, Any
 
@@ -56,10 +57,11 @@ def lines(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 
 
 def _output(command: str, call: LookupCall, lookup: str) -> str:
-    """Run `command` by the shell in the playbook's directory."""
+    """Run `command` by the shell in the playbook's directory. The job that applies a saved plan may lack that."""
+    directory = call.templar.basedir if os.path.isdir(call.templar.basedir) else None  # noqa: PTH112
     try:
         process = subprocess.run(  # noqa: S602  # running shell commands is the purpose of these lookups
-            command, shell=True, cwd=call.templar.basedir or None, stdin=subprocess.DEVNULL, capture_output=True,
+            command, shell=True, cwd=directory, stdin=subprocess.DEVNULL, capture_output=True,
             check=False,
         )  # fmt: skip
     except (OSError, ValueError) as error:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.templating.lookup_call import run_lookup
@@ -31,5 +32,10 @@ def take_baselines(project: Project) -> dict[str, str]:
         templar = variables.templar(lookup.host or None, loader.plays[task.play_id] if task else plays[0], task)
         return run_lookup(templar, lookup.name, lookup.terms, lookup.options)
 
-    lookups = (ObservedLookup(*record) for record in records)
-    return {lookup.key: baseline_of(partial(result_of, lookup)) for lookup in lookups}
+    lookups = [ObservedLookup(*record) for record in records]
+    baselines = {lookup.key: baseline_of(partial(result_of, lookup)) for lookup in lookups}
+    for name in sorted({lookup.name for lookup in lookups if not baselines[lookup.key]}):
+        message = f"the lookup '{name}' fails here; unless a task makes it work, the apply uses the plan's result"
+        hint = "if the playbook changes what the lookup reads, give this job the access that the plan had"
+        project.warn(Diagnostic("saved-result", message, help=hint, severity=Severity.WARNING))
+    return baselines

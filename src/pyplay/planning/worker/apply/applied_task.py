@@ -116,7 +116,7 @@ class AppliedTask(TaskHooks):
             return None
         with self._watching_sources():
             result = self._recorder.skipped()
-        if result is None or self._checks.objections():
+        if result is None or self._checks.objections(is_verified=False):
             return None
         try:
             # `[{}]` is a single item without loop variables.
@@ -169,7 +169,7 @@ class AppliedTask(TaskHooks):
 
     def _unless_objected(self, result: TaskResult) -> TaskResult:
         """Stop the host if a value that the task must not use has decided `result`, as by skipping the task."""
-        lines = self._checks.objections()
+        lines = self._checks.objections(is_verified=self._has_step_for(result))
         if result.halts or not lines or traits_of(self._run.task.resolved_action).name == "debug":
             return result
         return TaskResult(
@@ -184,11 +184,14 @@ class AppliedTask(TaskHooks):
             attachments=result.attachments,
         )
 
+    def _has_step_for(self, result: TaskResult) -> bool:
+        """Whether a planned step has shown if a lookup's new result makes a difference to the task."""
+        return contacts_host(self._run.task) and not (result.skipped or result.looped)
+
     def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
         """If the task was not checked, add a step that says so. Tasks that use its variables are then exempt, too."""
         checks = self._checks
-        # No step has shown whether the new result makes a difference to these tasks.
-        if checks.exemption.new_result and (result.skipped or result.looped or not contacts_host(self._run.task)):
+        if checks.exemption.new_result and not self._has_step_for(result):
             checks.may_differ()
         if not checks.exemption.granted:
             return result

@@ -37,6 +37,7 @@ from pyplay.plan.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.plan.model.steps import Ending, Expectation, HostStatus, Step, Verdict
 from pyplay.plan.model.traits import TEMPORARY_PATH
 from pyplay.plan.model.values import Pending, differences, to_stored
+from pyplay.plan.snapshot.observations import is_clock_read_again
 from pyplay.planning.worker.apply.applied_calls import AppliedCalls
 from pyplay.planning.worker.apply.changed_reads import differing_paths
 from pyplay.planning.worker.apply.deviations import difference_line
@@ -183,7 +184,8 @@ class AppliedItem:
             or await self._changes_by_itself(step, reread)
         ):
             reread = replace(reread, read=reread.read._replace(is_caused_by_playbook=True))
-        if step.follows_work and not self._apply_options.strict:
+        gathers_facts = traits_of(self._item.task.resolved_action).gathers_facts
+        if gathers_facts and is_clock_read_again() and not self._apply_options.strict:
             reread = reread.after_work()
         self._checks.rereads[self._recorder.position] = reread
         self._store_facts(reread)
@@ -211,6 +213,10 @@ class AppliedItem:
         values = {fact.name: fact.stored for fact in facts if fact.stored is not ABSENT}
         versions = {fact.key: fact for fact in facts}
         host = self._item.facts_owner
+        # What has differed in the same way at an earlier gathering keeps its cause: the tasks since have not done it.
+        for earlier in self._checks.tracker.store.versions(host) if self._checks.tracker else ():
+            if (fact := versions.get(earlier.key)) and (fact.planned, fact.fresh) == (earlier.planned, earlier.fresh):
+                versions[fact.key] = fact._replace(reads=earlier.reads)
         self._item.loop_state.store.merge({"facts": {host: values}, VERSIONS: {host: versions}})
 
     async def _mark_owed(self, proceed: RunAction, call: ActionCall) -> Result:

@@ -5,8 +5,8 @@ variables keep both values, and `deviations` checks whether that changes a later
 user which read was the cause.
 
 A volatile value, such as the time of day, always differs. A file that contains one could never match its plan. So
-arguments still get the plan's value, and only conditions get the new one. Facts that are gathered after earlier work
-are the exception (`Reread.after_work`). A `Reread` thus holds a result three times:
+arguments still get the plan's value, and only conditions get the new one. An apply that uses its own time
+is the exception (`Reread.after_work`). A `Reread` thus holds a result three times:
 
              ansible_date_time.time   ansible_hostname
     planned  10:00:00                 old               what the plan has read
@@ -118,10 +118,10 @@ class Reread:
     planned: dict[str, Any]
     read: ChangedRead
     mask: Callable[[str], str]
-    volatile_facts: frozenset[str] = frozenset()  # those that have changed by themselves while earlier tasks ran
+    volatile_facts: frozenset[str] = frozenset()  # those that have changed by themselves since the plan
 
     def after_work(self) -> Reread:
-        """Return the reread of facts that are gathered after earlier tasks, so that even volatile values are new."""
+        """Return the reread of facts in an apply that uses its own time, so that even volatile values are new."""
         planned, stored = _facts_in(self.planned), _facts_in(self.stored)
         volatile_facts = frozenset(name for name in stored if stored[name] == planned.get(name))
         return replace(self, stored=self.fresh, volatile_facts=volatile_facts)

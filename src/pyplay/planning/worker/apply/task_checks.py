@@ -117,11 +117,14 @@ class TaskChecks:
             self.tracker.reads(volatile=False), source_of(self.run.task)
         )
 
-    def objections(self, *, is_compared: bool = True) -> list[str]:
-        """Return why the task must not go on, whatever it would do. See `LostReads.objections`."""
+    def objections(self, *, is_compared: bool = True, is_verified: bool = True) -> list[str]:
+        """Return why the task must not go on, whatever it would do. See `LostReads.objections`.
+
+        Under `strict`, a lookup may have a new result only if the plan has all that the task does with it.
+        """
         lines = self.lost_reads.objections(is_compared=is_compared)
-        if self.options.strict and self.exemption.new_result and not self.exemption.granted:
-            lines += (self.exemption.new_result, CAUSED_BY_PLAYBOOK)
+        if self.options.strict and not (is_compared and is_verified) and not self.exemption.granted:
+            lines += [self.exemption.new_result, CAUSED_BY_PLAYBOOK] if self.exemption.new_result else []
         return lines
 
     def causes(self, *, volatile: bool = False) -> list[str]:
@@ -129,4 +132,5 @@ class TaskChecks:
         reads = self.tracker.reads(volatile=volatile) if self.tracker else ()
         source = source_of(self.run.task)
         lines = explanation(reads, self.run.host, source, volatile=volatile, hidden=self.hides_values())
+        lines += filter(None, [self.exemption.new_result])
         return [*lines, CAUSED_BY_PLAYBOOK] if self._is_caused_by_playbook() else lines

@@ -89,23 +89,28 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
     """
     if call.kind == "lookup":
         _require_known_terms(call)
+    result = _result_after(files, call, compute, has_preview=has_preview)
     if files.earlier_work and is_observation(call):
         read_again(call)
+    return result
+
+
+def _result_after(files: ControllerFiles, call: Call, compute: Callable[[], Any], *, has_preview: bool) -> Any:
     may_read_written = call.effects.may_read_files and files.any_writer() is not None
     if not (may_read_written or _writes_files(call) or (files.earlier_work and asks_outside(call))):
         return read_plainly(call, compute)
+    is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
     # A preview makes no call that may have side effects, so it needs the outcome of the item's own evaluation.
     earlier = _outcomes_in_task(call)
     if not (earlier and is_preview()):
         try:
-            return _read_anew(call, partial(_compute_if_final, call, compute, files))
+            return _read_anew(call, partial(_compute_if_final, call, compute, files, is_for_plugin=is_for_plugin))
         except _Provisional as raised:
             earlier.append(raised)
     outcome = earlier[-1]
     # `Flaw.NONE`: an earlier task may write the file, but the plan lists no change that affects it.
     if not has_preview and outcome.error is None and outcome.writer.flaw is Flaw.NONE:
         return outcome.value
-    is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
     if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.flaw)):
         return outcome.result()
     reason = f"the result of the {call.kind} '{short_name(call.name)}', which '{outcome.writer.task}' may change"
@@ -153,7 +158,7 @@ def _outcomes_in_task(call: Call) -> list[_Provisional]:
         return []
 
 
-def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerFiles) -> Any:
+def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerFiles, *, is_for_plugin: bool) -> Any:
     """Return `compute()`. Raises _Provisional if an earlier task may change its outcome."""
     paths = set[str]()
     noting_reads = _noting_likely_reads(paths, call) if call.effects.reads is Reads.ANYTHING else nullcontext()
@@ -167,9 +172,6 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
         ):
             value = compute()
     except UnknownUseError:
-        if _writes_files(call):
-            inputs.constant((LOOKUP_WRITES,), lambda: True)
-            files.add_write(f"the {short_name(call.name)} lookup", paths)
         raise
     except Exception as raised:  # noqa: BLE001  # plugin code may raise anything; it is raised again
         error = raised
@@ -180,6 +182,8 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
         writer = files.any_writer(paths)
     elif call.effects.reads is Reads.SOURCES:
         writer = files.writer_of_sources(paths, has_failed=error is not None)
+    elif _writes_files(call) and paths:
+        writer = _postpone_write(call, paths, files, is_for_plugin=is_for_plugin)
     else:
         writer = files.writer_of(paths)
     if writer is None and error is not None and files.earlier_work and asks_outside(call):
@@ -189,6 +193,20 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
     if error is not None:
         raise error
     return value
+
+
+def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_for_plugin: bool) -> Writer | None:
+    """Have the apply repeat `call`, which creates those of `paths` that are missing. Return another writer of them."""
+    name = f"the {short_name(call.name)} lookup"
+    writer = files.writer_of(paths)
+    with during(None):  # the mark is no part of the call's result
+        read_again(call)
+    if missing := [path for path in paths if not inputs.exists(path)]:
+        inputs.constant((LOOKUP_WRITES,), lambda: True)
+        files.add_write(name, missing)
+        if is_for_plugin:  # the apply would use the plugin's saved result, and never get here
+            Unknown(f"a file that {name} creates").refuse()
+    return None if writer is None or writer.task == name else writer
 
 
 def _may_connect_with(call: Call, outcome: _Provisional, files: ControllerFiles) -> bool:

@@ -24,6 +24,7 @@ from pyplay.plan.model import traits
 from pyplay.plan.model.forecast import NEW_FACTS
 from pyplay.plan.model.steps import Step, Verdict
 from pyplay.plan.model.values import to_stored
+from pyplay.plan.snapshot.observations import read_clock_again
 from pyplay.planning.worker.predict.predicted_results import PREDICTED_RESULT_KEY, fact_names_in, predicted_facts
 from pyplay.planning.worker.predict.probes import (
     Judgement,
@@ -153,5 +154,7 @@ def _conclude_read(draft: ItemDraft, args: ModuleOptions, answer: dict[str, Any]
         draft.set_unknown([*names, *traits.fact_names(draft.item.task, args)], unknown.derived(defined=True))
         return {PREDICTED_RESULT_KEY: unknown}
     follows_work = gathers_facts and bool(draft.probe.journal.earlier_work)
+    if follows_work:
+        read_clock_again()
     draft.step = draft.new_step(Verdict.READ, answer=to_stored(answer), calls=(), follows_work=follows_work)
     return answer
