@@ -82,7 +82,7 @@ PROJECT = {
         - assert: {that: first != second}
         - template: {src: all.j2, dest: "{{ out }}-all"}
         - copy: {src: tree, dest: "{{ out }}-tree/"}
-        - copy: {content: "{{ 9999 | random }} {{ now() if item == 6 else '' }}", dest: "{{ out }}-{{ item }}"}
+        - copy: {content: "{{ 9999 | random }} {{ lookup('env', 'WORD') if item == 6 else '' }}", dest: "{{ out }}-{{ item }}"}
           loop: "{{ range(9) | shuffle }}"
           when: 4 | random > 0
     """,

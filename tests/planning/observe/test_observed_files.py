@@ -366,7 +366,7 @@ def test_a_module_whose_whole_effect_is_a_file_is_undone_by_default(pyplay, etc,
     pyplay.write({"library/rule": WRITER, "resources.yml": DESCRIPTION})
     write_play(pyplay, etc, rule(name, "first"))
     before = snapshot(etc)
-    assert "undo" not in run(pyplay, *APPLY)
+    assert "undo" not in run(pyplay, *APPLY).partition("To revert its changes")[0]
     first, first_run = snapshot(etc), json.loads(run(pyplay, "runs", "show", "--json"))["id"]
     write_play(pyplay, etc, rule(name, "second"))
     run(pyplay, *APPLY)

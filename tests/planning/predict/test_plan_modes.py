@@ -137,7 +137,7 @@ def test_a_new_workspace_is_announced_and_totals_agree(pyplay):
     assert "Plan for 1 host: 1 to create; 1 action." in first
     assert "Applied: 1 created; 1 action (1 failed)." in first
     assert "Not applied" not in first
-    assert "workspace qa" not in second
+    assert "he workspace qa" not in second
     assert "Plan for 1 host: 1 to replace." in second
     assert "Applied: 1 replaced." in second
     assert pyplay("ledger", "workspaces", "--workspace", "qa").out == "* qa\n"

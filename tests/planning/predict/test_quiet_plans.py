@@ -97,7 +97,8 @@ def test_a_converged_host_gets_its_doubts_once_and_programs_still_see_all(conver
     assert "Sites" not in converged("show", "x.plan", "--format", "markdown").out
     assert {"= Sites", "? Index", "= Configure"} <= set(entries(converged("show", "x.plan", "-v")))
     document = json.loads(converged("show", "x.plan", "--json").out)
-    assert (document["has_work"], document["totals"]["may_change"], document["totals"]["undecided"]) == (True, 4, 6)
+    totals = [document["totals"][name] for name in ("update", "may_change", "undecided")]
+    assert (document["has_work"], totals) == (True, [0, 5, 6])
 
 
 @pytest.mark.long

@@ -75,9 +75,9 @@ class Approvals:
         return (step.guessed and not step.rests_on_answer) or self.is_confirmed(host, step)
 
     def follows_own_work(self, host: str, step: Step) -> bool:
-        """Whether an earlier step of `host` may change the machine of `step`."""
+        """Whether an earlier step of `host` may change the facts of the machine of `step`."""
         earlier = takewhile(lambda each: each is not step, self.host(host).steps)
-        return any(each.scope == step.scope and (each.counts_as_work or each.may_write) for each in earlier)
+        return any(each.scope == step.scope and _may_change_facts(each) for each in earlier)
 
     def awaits(self, host: str, attempt: Attempt | None) -> bool:
         """Whether the plan has an undecided step in the retried block of `attempt`, so that its reads may change."""
@@ -125,3 +125,10 @@ def _find(index: Mapping[tuple[str, int], Sequence[Step]], address: str, item: i
     """Return the steps for this loop item, and those that stand for a whole loop whose items the plan did not know."""
     task = stable_address(address)
     return [*index.get((task, item), ()), *index.get((task, WHOLE_TASK), ())]
+
+
+def _may_change_facts(step: Step) -> bool:
+    """Whether `step` may change something other than files outside `/etc`. The plan follows those into fact scripts."""
+    names = [resource.id.identity for resource in step.resources]
+    is_only_files = bool(names) and all(name.startswith("/") and not name.startswith("/etc/") for name in names)
+    return step.may_write or (step.counts_as_work and not (step.verdict is Verdict.CHANGE and is_only_files))

@@ -128,6 +128,7 @@ class Outlook:
             now. They are only displayed.
         expected: What the step does if the host stays as it is now. None if that is unknown, or if `verdict` says it.
         assumed: `preview` or `expected` rests on the present value of something that an earlier step may change.
+        is_outdated: The step uses a value that an earlier step is expected to change.
         follows: For a step that is expected to do nothing, the earlier task that may give it work after all.
         removes: The step is undecided, and may remove something if it runs.
         declaration: The line of the setting `read_only_tasks` that would let a plan run this step.
@@ -136,6 +137,7 @@ class Outlook:
     preview: tuple[Resource, ...] = ()
     expected: Expectation | None = None
     assumed: bool = False
+    is_outdated: bool = False
     follows: str = ""
     removes: bool = False
     declaration: str = ""

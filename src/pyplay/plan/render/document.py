@@ -199,7 +199,9 @@ def _may_stay(step: Step, resource: Resource) -> bool:
     """Whether `resource` is a file whose new content is unknown, and nothing that is known says that it changes."""
     if not may_keep_content(resource) or step.is_uncertain or step.replacement or resource.id in step.recreated:
         return False
-    is_updated_now = any(each.changes and not may_keep_content(each) for each in step.outlook.preview)
+    is_updated_now = step.outlook.is_outdated or any(
+        each.changes and not may_keep_content(each) for each in step.outlook.preview
+    )
     return not is_updated_now and all(map(_may_be_empty, step.diffs))
 
 

@@ -103,10 +103,10 @@ def is_clock_read_again() -> bool:
 def read_again(call: Call) -> None:
     """Record that the apply must not rely on the plan's result of `call`."""
     replay_key = CURRENT.get()
-    if inputs.view().is_live or replay_key is NESTED:
+    if inputs.view().is_live:
         return
     inputs.constant(_mark_of(call), lambda: True)
-    if asks_outside(call) and not tells_time(call.question):
+    if asks_outside(call) and replay_key is not NESTED and not tells_time(call.question):
         host, address, _item = (replay_key and replay_key.name) or ("", "", None)
         with suppress(UndefinedError, ValueError):  # an argument with an undefined value in it, or a cycle
             lookup = ObservedLookup(key_of(call.question), call.name, *call.arguments, host, address)

@@ -72,7 +72,8 @@ class ExpectedItem:
         assumptions = Assumptions()
         self._outcomes = await self._reevaluation.outcomes(assumptions)
         shown = self._outcomes
-        step = replace(self._step, outlook=Outlook(expected=self._expectation()))
+        is_outdated = not assumptions.refused.isdisjoint((Flaw.OUTDATED, Flaw.REPLACED))
+        step = replace(self._step, outlook=Outlook(expected=self._expectation(), is_outdated=is_outdated))
         may_change = not (step.is_expected_idle or step.harmless)
         if may_change and Flaw.OUTDATED in assumptions.refused:
             # The item reads a value that an earlier task is expected to change. The expectation was made without that

@@ -199,8 +199,7 @@ def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_f
     """Have the apply repeat `call`, which creates those of `paths` that are missing. Return another writer of them."""
     name = f"the {short_name(call.name)} lookup"
     writer = files.writer_of(paths)
-    with during(None):  # the mark is no part of the call's result
-        read_again(call)
+    read_again(call)
     if missing := [path for path in paths if not inputs.exists(path)]:
         inputs.constant((LOOKUP_WRITES,), lambda: True)
         files.add_write(name, missing)

@@ -133,7 +133,9 @@ def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
     return {key: unknown.derived(defined=True, members=_only(answer[key], rest, unknown))}
 
 
-def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
+def predicted_facts(
+    facts: Variables, forecast: Forecast, fact_path: str = "", *, has_scripts: bool = False
+) -> dict[str, Any]:
     """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
     altered = facts_changed_by(forecast, fact_path)  # these may change
     expected_to_change = facts_changed_by(forecast.expected, fact_path)
@@ -142,7 +144,7 @@ def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -
     for name in facts:
         short = name.removeprefix("ansible_")
         cause = altered.get(short)
-        if not cause and short == "local" and facts[name]:  # a script in `facts.d` may read anything
+        if not cause and short == "local" and has_scripts:  # a script in `facts.d` may read anything
             cause = forecast.first
         if not cause and not short.startswith(_STABLE):
             cause = opaque

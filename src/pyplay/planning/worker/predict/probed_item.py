@@ -24,6 +24,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, TemplateError
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_map
 from pyplay.calls.examine import Finding, Terms, examine
 from pyplay.calls.transfers import dry_run, is_transfer
 from pyplay.language.playbook.action_table import traits_of
@@ -90,6 +91,7 @@ class ItemProbe:
         is_read_only_run: Whether the real run would do no more than the probe does.
         writes_to_device: Whether it would send a network device more than reads, whatever the task says of itself.
         unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
+        has_fact_scripts: Whether the item has gathered facts from scripts, after a task that changes its machine.
         source_paths: What the action has read on the controller, such as its `src`.
         readable_files: Whether each file that the item writes is world-readable.
         unknown_content: Set if the content of the file to write is unknown.
@@ -112,6 +114,7 @@ class ItemProbe:
         self.is_read_only_run = False
         self.writes_to_device = False
         self.unsure = False
+        self.has_fact_scripts = False
         self.source_paths = set[str]()
         self.readable_files: dict[str, bool] = {}
         self.unknown_content: Unknown | None = None
@@ -294,6 +297,9 @@ class ItemProbe:
                 answer, self.transfer = await probe_transfer(call, self.recorder, self.journal)
             else:
                 answer, self.unknown_content = await run_with_known_content(call)
+        facts = answer.get("ansible_facts")
+        if is_map(facts) and facts.get("ansible_local") and self.forecast.first:
+            self.has_fact_scripts = await _has_fact_scripts(call)
         return answer
 
     async def unchanged_fetch(self, call: ActionCall) -> Result | None:
@@ -560,3 +566,10 @@ def _link_at(path: str, task: Task, args: ModuleOptions) -> tuple[Resource, ...]
     if not (makes_link and isinstance(target, str) and path != TEMPORARY_PATH):
         return ()
     return (Resource(id=ResourceId("path", path), change=Change.CREATE, after={"target": str.__str__(target)}),)
+
+
+async def _has_fact_scripts(call: ActionCall) -> bool:
+    """Whether the directory from which `call` has gathered local facts has a program among them."""
+    args = {"paths": call.args.get("fact_path") or "/etc/ansible/facts.d", "patterns": "*.fact", "file_type": "any"}
+    finding = await examine(call.remote, "ansible.builtin.find", args, Terms())
+    return any(is_map(file) and file.get("xusr") for file in finding.result.get("files", ()))

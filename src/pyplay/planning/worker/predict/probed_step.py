@@ -140,7 +140,9 @@ def _conclude_read(draft: ItemDraft, args: ModuleOptions, answer: dict[str, Any]
     facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
     gathers_facts = traits_of(draft.item.task.resolved_action).gathers_facts
     if gathers_facts and facts:  # only the facts that earlier tasks may change become unknown
-        answer["ansible_facts"] = predicted_facts(facts, draft.probe.forecast, str(args.get("fact_path") or ""))
+        answer["ansible_facts"] = predicted_facts(
+            facts, draft.probe.forecast, str(args.get("fact_path") or ""), has_scripts=draft.probe.has_fact_scripts
+        )
         if cause:
             draft.mark_variables(NEW_FACTS)
     elif cause:  # as for a `stat` of a file that an earlier task writes: the whole result is unknown

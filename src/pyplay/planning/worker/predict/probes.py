@@ -73,8 +73,8 @@ def judge(
         cause = interfering_task(task, args, forecast)
     if not cause and answer.get("failed"):
         cause = _task_that_provides(answer.get(LACKS), forecast)
-        if not cause and may_ask_server(task, args):
-            cause = earlier_work
+        if not cause and earlier_work and may_ask_server(task, args):
+            return Judgement(Verdict.READ if read_only else Verdict.UNDECIDED, earlier_work)
 
     if read_only:
         return Judgement(Verdict.READ, cause)
