@@ -173,6 +173,23 @@ def test_an_undo_restores_a_file_that_the_script_of_its_package_creates(lab) -> 
         assert (run.code, lab.exec("h3", "cat /etc/table 2>/dev/null; true")) == (0, table), run.out + run.err
 
 
+def test_a_file_that_a_package_generates_stays_while_its_service_is_managed(lab) -> None:
+    def table_after(tasks: str, *options: str) -> str:
+        lab.write("site.yml", f"- {{hosts: all, become: true, gather_facts: false, tasks: [{tasks}]}}")
+        run = lab.pyplay("apply", "site.yml", "-i", lab.inventory(hosts="h3"), "--auto-approve", *options)
+        assert run.code == 0, run.out + run.err
+        return lab.exec("h3", "cat /etc/table 2>/dev/null; true")
+
+    lab("reset", "h3")
+    unit = "m/lib/systemd/system/mailer.service"
+    with_unit = f"install -D /dev/null {unit}; printf '[Service]\\nExecStart=/bin/sleep 999\\n' >{unit}; dpkg-deb"
+    lab.exec("h3", MAILER.replace("dpkg-deb", with_unit) + "; systemctl start mailer", check=True)
+    service = "{name: Mail service, service: {name: mailer, state: started}}"
+    table_after(service + ", {name: Mail table, copy: {dest: /etc/table, content: ours}}")
+    assert table_after(service, "--prune-existing=Mail*") == "ours"
+    assert table_after("", "--prune-existing=Mail*") == ""
+
+
 def test_an_existing_user_goes_with_its_own_group_unless_a_file_needs_that(lab) -> None:
     def pyplay(*words: str) -> str:
         run = lab.pyplay(*words, "-i", lab.inventory(hosts="h3"), "--auto-approve")

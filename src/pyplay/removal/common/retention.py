@@ -302,8 +302,8 @@ class _ScopeDecider:
     def protect_managed(self, removal: Removal) -> Removal:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
         kind = removal.key.kind
-        may_provide_service = kind == "package" or is_unit_file(removal.key)
-        if removal.disposition is Disposition.REMOVE and may_provide_service:
+        service_may_need_it = kind == "package" or is_unit_file(removal.key) or (kind == "path" and removal.existing)
+        if removal.disposition is Disposition.REMOVE and service_may_need_it:
             is_dependency = kind == "package" and any(claim.along for claim in removal.claims)
             removal = replace(removal, preserved=self._services_and_packages if is_dependency else self._services)
         if kind == "sudoers_rule" and any(file.identity in self._wanted.whole for file in removal.entry.needs):

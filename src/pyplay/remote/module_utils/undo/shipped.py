@@ -1,9 +1,11 @@
-"""Check whether an installed package ships a path, which a removal must then not delete."""
+"""Check whether an installed package ships or generates a path, which a removal must then not delete."""
 
+import glob
 import os
 import re
 
 from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.context import LeftInPlace
 
 _UCF_REGISTRY = "/var/lib/ucf/registry"  # the files that packages install with ucf, such as sshd_config
@@ -18,6 +20,20 @@ def check(module: object, path: str) -> None:
         package = _deb_package(module, name) or _rpm_package(module, name)
         if package:
             raise LeftInPlace("it belongs to the package %s" % package)
+
+
+def check_generated(item: dict, path: str) -> None:
+    """Raise LeftInPlace if the package of a service that is still managed sets up `path` when it is installed.
+
+    rpm lists such a file, as a ghost. For dpkg, the only trace of postfix's main.cf is its name in the install script.
+    """
+    mention = re.compile(rb"%s(?![\w./-])" % re.escape(os.fsencode(path)))
+    for script in glob.glob("/var/lib/dpkg/info/*.postinst") if item.get("neighbours") else ():
+        if mention.search(files.read_bytes(script)):
+            listing = files.read_bytes(os.path.splitext(script)[0] + ".list")
+            objection = units.needed_by_service(item, os.fsdecode(listing).splitlines())
+            if objection:
+                raise objection
 
 
 def _deb_package(module: object, path: str) -> str:
