@@ -130,8 +130,12 @@ def test_a_prune_names_once_what_removed_commands_and_their_handlers_have_create
     assert "Not removed" not in prune(*rest, handlers=handlers)
 
 
-def test_a_removal_names_a_table_that_was_compiled_before_the_first_apply(pyplay, run, prune):
-    (pyplay.root / "one/login.db").touch()
-    task = {"copy": {"dest": "ROOT/one/login", "content": ""}, "notify": "Compile"}
+@pytest.mark.parametrize(
+    ("no_log", "text"), [(False, "/one/Zq7.db remains"), (True, ".db file beside that of the task 'Login' remains")]
+)
+def test_a_removal_names_a_table_that_was_compiled_before_the_first_apply(pyplay, run, prune, no_log, text):
+    (pyplay.root / "one/Zq7.db").touch()
+    task = {"name": "Login", "copy": {"dest": "ROOT/one/Zq7", "content": ""}, "notify": "Compile", "no_log": no_log}
     prune(task, handlers=[{"name": "Compile", "command": "true"}])
-    assert "/one/login.db remains" in run("destroy", "site.yml")
+    said = run("destroy", "site.yml")
+    assert (text in said, "Zq7" in said) == (True, not no_log), said

@@ -314,6 +314,7 @@ class RemovalAnswer:
         needed_by: The identities of the resources that still need this one. Each is one of the removal's
             `preserved`, or has the same kind as the removed resource.
         edited: `(path, digest before, digest after)` if a file was edited, and otherwise empty.
+        tables: The suffixes of the files beside a removed one that a handler may have compiled from it.
         complaints: The errors of the destroy actions that failed, and the warnings about a restored user.
         halts: Whether the last of these errors stops all further work on the host.
         diff: See `ProbeFindings`.
@@ -330,6 +331,7 @@ class RemovalAnswer:
     needed_by: tuple[str, ...] = ()
     edited: tuple[str, ...] = ()
     complaints: tuple[str, ...] = ()
+    tables: tuple[str, ...] = ()
     halts: bool = False
     diff: Mapping[str, Any] | None = None
     contents: JsonObject | None = None
@@ -346,11 +348,18 @@ class RemovalAnswer:
         return self.status in (Status.DONE, Status.GONE)
 
     def remainder_of(self, removal: Removal) -> str:
-        """Return a sentence about the home that remains, if `removal` has removed a user. Otherwise return ""."""
-        is_removed = removal.disposition is Disposition.REMOVE and self.status is Status.DONE
-        if not (is_removed and removal.key.kind == "user" and self.reason):
+        """Return a sentence about what remains of a removed user or file: a home, or a compiled table. Or ""."""
+        if removal.disposition is not Disposition.REMOVE or self.status is not Status.DONE:
             return ""
-        return f"user {removal.entry.label} was removed, and {self.worded_for(removal).reason}"
+        label = removal.entry.label
+        if removal.key.kind == "user" and self.reason:
+            return f"user {label} was removed, and {self.worded_for(removal).reason}"
+        if not self.tables:
+            return ""
+        tables = " and ".join(label + suffix for suffix in self.tables)
+        if removal.entry.is_hidden:
+            tables = f"the {' or '.join(self.tables)} file beside that of the task '{removal.claim.shown_name}'"
+        return f"{tables} remains, and may hold the content of the removed file"
 
     def worded_for(self, removal: Removal) -> RemovalAnswer:
         """Return this answer with its `quote` moved into its `reason`, or dropped if `removal` has a secret."""

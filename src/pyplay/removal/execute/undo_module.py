@@ -60,7 +60,7 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "force": removal.force,
         "existing": removal.existing,
         "returns": removal.returns,
-        "has_handlers": any(claim.notify for claim in removal.claims) and not entry.is_hidden,
+        "has_handlers": any(claim.notify for claim in removal.claims),
         # What a directory held when the user saw the removal. It stays if it has more.
         "inventory": removal.probe.contents,
         "applied": applied,
@@ -106,9 +106,7 @@ def outcome_of(answer: object) -> RemovalAnswer:
         reason,
         _texts(answer.get("needed_by")),
         edited if len(edited) == 3 else (),  # the path, and its digests before and after
-        complaints=tuple(
-            f"{table} remains, and may hold the content of the removed file" for table in _texts(answer.get("tables"))
-        ),
+        tables=_texts(answer.get("tables")),
         diff={**diff, IS_PUBLIC: is_public(answer.get("barrier"))} if is_map(diff := answer.get("diff")) else None,
         contents=contents,
         loss=str(answer.get("loss") or "")[:MAX_REASON_LENGTH],

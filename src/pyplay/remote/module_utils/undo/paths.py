@@ -31,7 +31,7 @@ def undo(context, item):
         snapshot = Snapshot(target, _observe(target)) if context.check and target.file_stat is not None else None
         outcome = _remove(target, item) if item["former"] is None else _restore_all(target, item)
         if item.get("has_handlers") and item["former"] is None and outcome == DONE:
-            tables = [target.path + suffix for suffix in _TABLES if os.path.isfile(target.path + suffix)]
+            tables = [suffix for suffix in _TABLES if os.path.isfile(target.path + suffix)]
             context.reports.setdefault(item["id"], {})["tables"] = tables
         if snapshot is not None:
             snapshot.report(item)
@@ -154,6 +154,7 @@ def _remove(target, item):
     is_unproven = stat.S_ISREG(target.file_stat.st_mode) and "written" not in item["kept"] and not item.get("force")
     if item.get("existing") or is_unproven:
         shipped.check(target.context.module, target.path)
+        shipped.check_generated(item, target.path)
     lost = None
     if item.get("with_data") and stat.S_ISDIR(target.file_stat.st_mode):
         if not item.get("force") and not _has_owner(target, item["applied"].get("owner", "")):

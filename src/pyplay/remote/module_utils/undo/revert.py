@@ -10,7 +10,8 @@ The argument `items` lists the resources. Each item has these keys:
 - `creator`: if set, a path is removed only if it belongs to this user, who reported that pyplay created it.
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
-- `has_handlers`: whether its task notifies handlers, which may have compiled a file into a table beside it.
+- `has_handlers`: whether its task notifies handlers, which may have compiled a file into a table beside it. The
+  answer then has the suffixes of those `tables`.
 - `force`: whether it is removed even if it has changed.
 - `existing`: whether it existed before the first apply. Such a path stays if a package ships it.
 - `returns`: whether it comes back after a removal.
