@@ -507,6 +507,14 @@ def test_a_host_that_is_unreachable_at_the_preview_blocks_no_other(site, command
     assert "Skipped because they are unreachable: a." in site.out
 
 
+def test_a_prune_in_the_batch_skips_a_handler_by_its_condition_without_a_warning(site):
+    handlers = [event("restart", when=False)]
+    site.start(rolling(handlers=handlers))
+    site.write(without_extra(handlers=handlers))
+    site.run(*APPLY, "--prune")
+    assert (site.contents("extra"), "pending" in site.out) == ("---", False), site.out
+
+
 @pytest.mark.sample(1)
 @pytest.mark.parametrize("later", [[], [LATER]], ids=["in the batch", "in the next apply"])
 def test_a_handler_that_needs_a_pruned_file_does_not_stop_the_rollout(site, later):

@@ -164,7 +164,7 @@ def prune_batch(
     store.save()
     changed = registered_names(remover.project, [claim for removal in removals for claim in removal.claims])
     for host, handlers in pending_of(removals, batch.rollout, {}).items():
-        pending.carry_over_new(host, handlers.values(), (name for own_host, name in changed if own_host == host))
+        pending.add_for_prune(host, handlers, (name for own_host, name in changed if own_host == host))
     pending.save()
 
     done_before = len(remover.done)

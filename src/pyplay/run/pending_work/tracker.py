@@ -54,6 +54,7 @@ class _HostHandlers:
         # About the handlers of earlier runs.
         self.unnotified: dict[str, PendingWork] = {}  # those that this run has yet to notify, by key
         self.left_over: set[str] = set()  # the keys of those that have not run yet
+        self.of_prune: set[str] = set()  # the keys of those that this run's own prune has notified instead
         self.notifiers: set[str] = set()  # the `task_key` of each task that had notified one
         self.reached: set[str] = set()  # the `task_key` of each task that has a result in this run
 
@@ -103,13 +104,19 @@ class PendingTracker(ForwardingObserver):
             state.notifiers.add(work.notifier)
             self._set(host, work.key, work)
 
-    def carry_over_new(self, host: str, handlers: Iterable[PendingWork], changed_results: Iterable[str] = ()) -> None:
-        """Store and carry over `handlers`, such as those of a removal. They see the `changed_results` as changed."""
-        self._hosts[host].changed_results.update(changed_results)
+    def _carry_over_new(self, host: str, handlers: Iterable[PendingWork]) -> None:
+        """Store and carry over `handlers`."""
         for work in handlers:
             self.carry_over(host, [work])
             if self._store is not None:
                 self._store.add(host, work)
+
+    def add_for_prune(self, host: str, handlers: Mapping[str, PendingWork], changed_results: Iterable[str]) -> None:
+        """Add the `handlers` of a prune in the host's batch, by key. They see the `changed_results` as changed."""
+        state = self._hosts[host]
+        state.changed_results.update(changed_results)
+        state.of_prune.update(handlers.keys() - state.left_over)
+        self._carry_over_new(host, handlers.values())
 
     def add(self, host: str, work: PendingWork) -> None:
         """Make a handler pending on `host`. The handler of a removal passes its cause on to those that it notifies."""
@@ -229,7 +236,7 @@ class PendingTracker(ForwardingObserver):
     def _replace(self, host: str, old: PendingWork, handlers: Iterable[Task]) -> None:
         """Carry `handlers` over in place of `old`."""
         del self._hosts[host].unnotified[old.key]
-        self.carry_over_new(host, map(old.for_handler, handlers))
+        self._carry_over_new(host, map(old.for_handler, handlers))
         self._withdraw(host, old)
 
     def _notify_due(self, iterator: PlayIterator, host: str, flush: Task, handlers: Mapping[str, Task]) -> None:
@@ -318,7 +325,7 @@ class PendingTracker(ForwardingObserver):
 
     def _warn_unless_done(self, handler: Task, result: TaskResult) -> None:
         """Warn if `result` shows that a `handler` of an earlier run has not done its work."""
-        if result.skipped:
+        if result.skipped and handler_key(handler) not in self._hosts[result.host].of_prune:
             message = f"the pending handler '{handler.label}' was skipped on {result.host}, and will not be retried"
             hint = "an earlier run notified this handler; if its action is still needed, perform it manually"
             self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
