@@ -12,7 +12,7 @@ Records are documents beside the entries, so that an apply which changes nothing
 a claim by `Claim.order`, a number that holds no secret and survives moves. There are four kinds of document:
 
     RENEWALS    the records of one playbook on one machine; each has a "run", "checkout", "host" and its "claims",
-                and the names of its "reads" and "tasks"
+                the names of its "reads" and "tasks", and the flag "regrouped"
     READS       a set of reads, named by its digest, so that hosts and runs share it
     TASKS       the tasks that the project had, named likewise
     SUPERSEDED  the records whose reads one run has changed, which an undo of that run brings back
@@ -66,6 +66,7 @@ class ReadRecord(NamedTuple):
         reads: The reads of variables, and of other sources that can vanish, as `portable` returns them.
         conditions: The reads of conditions that may be the host's state, each with the digest of its condition.
         tasks: The `task_digest` of each task that the project had.
+        regrouped: Whether a task such as `add_host` may have changed the groups.
     """
 
     run: str
@@ -73,6 +74,7 @@ class ReadRecord(NamedTuple):
     reads: frozenset[Read]
     conditions: frozenset[tuple[str, Read]]
     tasks: frozenset[str]
+    regrouped: bool
 
 
 class _HostReads(NamedTuple):
@@ -188,9 +190,11 @@ class Renewals:
 
     def _transaction(self) -> Transaction:
         shared = _SharedDocuments(self._ledger)
-        task_digests = {task_digest(task) for task in self._project.loader.tasks.values()}
-        tasks_name = shared.add(TASKS, sorted(task_digests))
-        of_this_run = {"run": self._run, "checkout": self._checkout._replace(root=""), "tasks": tasks_name}
+        tasks = self._project.loader.tasks.values()
+        tasks_name = shared.add(TASKS, sorted(set(map(task_digest, tasks))))
+        regrouped = any(traits_of(task.resolved_action).regroups for task in tasks)
+        checkout = self._checkout._replace(root="")
+        of_this_run = {"run": self._run, "checkout": checkout, "tasks": tasks_name, "regrouped": regrouped}
 
         # Most hosts have read the same, so each distinct document is made only once.
         add_merged_reads = cache(shared.add_merged_reads)
@@ -345,7 +349,9 @@ class ReadRecords:
         if stored is None:
             return None
         reads, conditions = self._reads(stored["reads"])
-        return ReadRecord(stored["run"], Checkout(*stored["checkout"]), reads, conditions, self._tasks(stored["tasks"]))
+        checkout, tasks = Checkout(*stored["checkout"]), self._tasks(stored["tasks"])
+        regrouped = stored.get("regrouped", True)  # ledger 9 does not say
+        return ReadRecord(stored["run"], checkout, reads, conditions, tasks, regrouped)
 
     @cached_property
     def _moved(self) -> dict[int, Any]:

@@ -224,7 +224,7 @@ class PlanCoverage:
         is_in_play = any(Address(address).is_inside(play) for play in plays)
         if not task_exists and not doubt:
             doubt = self.tasks_with_doubts(record, claim.sources).missing_tasks or self._empty_role
-        elif not is_in_play and not doubt:
+        elif not (is_in_play or doubt) and (record is None or record.regrouped):  # else the inventory had put it there
             doubt = self.tasks_with_doubts(record, claim.sources).about_leaving
         return Evidence(
             doubt=doubt,

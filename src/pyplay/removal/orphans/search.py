@@ -97,7 +97,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
                 staying.append(kept)
             elif kept.entry.ownership is not Ownership.OBSERVED:
                 undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
-        kept_for_doubt += _with_commands(remover, staying)
+        kept_for_doubt += _with_commands(remover, staying, existing)
     removals = remover.spare_shared(removals, plan, basis.machines)
     removals = remover.spare_replicated(removals, partial(_current_schedule, project), plan)
     notes = [
@@ -163,12 +163,14 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
         )
 
 
-def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Removal]:
+def _with_commands(remover: Remover, staying: Sequence[Removal], existing: ExistingResources) -> Iterator[Removal]:
     """Yield those of `staying` that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
 
-    An observed resource gets no line of its own. But it keeps what it needs, as `~/.profile` keeps its owner's
-    account. So the first line that it would block names it, too. That drops its claim, and leaves it on the host.
+    An observed resource gets no such line, and is yielded only if the user has named it among the `existing` ones.
+    But it keeps what it needs, as `~/.profile` keeps its owner's account. So the first line that it would block names
+    it, too. That drops its claim, and leaves it on the host.
     """
+    yield from (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED and existing.has(kept.entry))
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
     entries_by_command = [[kept.entry] for kept in listed]
