@@ -215,6 +215,13 @@ class LastReading:
         if resource.listing and resource.changes:
             self._written_trees.add(key)
 
+    def follow_edits(self, edits: Iterable[tuple[str, ...]]) -> None:
+        """Note the `Remover.edits` after the tasks, so that a file's new content does not count as a command's."""
+        for scope, path, old_digest, new_digest in edits:
+            contents = self._own[scope].contents
+            if contents.get(path) == old_digest:
+                contents[path] = new_digest
+
     # -- reading -------------------------------------------------------------------------------------------------
 
     def read_in(self, run: LastingRun, may_read: Callable[[str], bool]) -> None:

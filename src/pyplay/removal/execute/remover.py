@@ -81,6 +81,7 @@ class Remover:
         unknown_hosts: The hosts that have claims in the ledger, but are not in the inventory.
         unreachable: The machines that did not answer.
         done: The removals that have changed a host.
+        edits: The scope and `RemovalAnswer.edited` of those that have edited a file.
         code: The exit code so far.
         has_run: Whether `as_run` has been called.
         waiting_hosts: The hosts whose handlers are still pending.
@@ -109,6 +110,7 @@ class Remover:
         # Filled while the removals are carried out.
         self._stopped: set[str] = set()  # the machines on which a removal has failed
         self.done: list[Removal] = []
+        self.edits: list[tuple[str, ...]] = []
         # The resources whose removals are recorded, whether or not a host has changed.
         self._completed: set[Key] = set()
         self.code = 0
@@ -312,6 +314,8 @@ class Remover:
                 self._counts[verb] += 1
                 if removal.changes and outcome.status is Status.DONE:
                     self.done.append(removal)
+                if outcome.edited:
+                    self.edits.append((scope, *outcome.edited))
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
         view = prefetched(self.ledger, Selection(scopes=[scope], documents={(OBSERVED, scope)}))

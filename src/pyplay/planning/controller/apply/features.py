@@ -101,6 +101,7 @@ class Readings(ApplyFeature):
     def end(self) -> None:
         apply = self.apply
         if self._has_removals and apply.code != INTERRUPTED:
+            self._reading.follow_edits(apply.edits)
             self._reading.read_after_removals(apply.removed, apply.guard)
         for note in self._reading.record(apply.succeeded):
             apply.console.write_note(note)

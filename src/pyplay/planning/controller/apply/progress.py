@@ -53,6 +53,7 @@ class ApplyProgress(RunProgress):
         retried: The hosts whose failed handlers run again after the prune.
         has_run_all_tasks: Whether nothing has failed, except for the handlers of the `retried` hosts.
         removed: The removals that have been made, once the feature `Removals` has ended.
+        edits: The `Remover.edits` of those.
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
         source: Where the apply's revision comes from. None if it stores none.
         unreverted: In a rollback, the hosts that have missed a revert.
@@ -90,6 +91,7 @@ class ApplyProgress(RunProgress):
         self.unreverted: set[str] = set()
         self.way_back = ""
         self.removed: list[Removal] = []
+        self.edits: list[tuple[str, ...]] = []
         self.before_disconnecting: Callable[[LastingRun], None] | None = None
 
     @property

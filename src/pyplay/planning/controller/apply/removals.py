@@ -56,6 +56,7 @@ class Removals(ApplyFeature):
             apply.code = _remove_old_resources(replacer, apply.observer, self.recording, code=apply.code)
         apply.code = prune(self._pruner, apply.playbooks, self.recording, apply.plan.orphans, _outcome_of_tasks(apply))
         apply.removed = [*replacer.done, *self._pruner.done]
+        apply.edits = [*replacer.edits, *self._pruner.edits]
 
     def _new_remover(self) -> Remover:
         return Remover(self.apply.project, self.apply.console, self.recording.ledger, self.apply.guard)
