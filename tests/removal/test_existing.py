@@ -98,6 +98,12 @@ def test_what_a_task_only_uses_or_adjusts_needs_its_key(kind, identity, attribut
     assert is_removed(f"*:{kind}:{bare}")
 
 
+@pytest.mark.parametrize("kind", ["ufw_rule", "iptables"])
+def test_a_role_does_not_stand_for_its_firewall_rules(kind):
+    removals = [removal_of(kind, "allow:80", {}, [name]) for name in ("mail", "Set up", f"*:{kind}:allow:*")]
+    assert [removal.changes for removal in removals] == [False, True, True]
+
+
 def test_destroy_false_outranks_the_name():
     removal = removal_of("path", "/srv/app", {"type": "directory"}, ["mail"], lifecycle={"destroy": False})
     assert removal.disposition is Disposition.FORGET
@@ -137,6 +143,7 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
     of_role, of_task = sorted(advice(said), key=len, reverse=True)
     assert (f"'info root' in {pyplay.root}/t/table" in of_role, "pyplay destroy" in said) == (True, False)
     assert of_task.endswith("(task 'other'). To remove: --prune-existing other")
+    assert "add --prune-existing to `pyplay apply`" in said
     assert files(pyplay) == before
     apply(pyplay)
     apply(pyplay, *shlex.split(of_role.partition("To remove: ")[2]))
@@ -152,6 +159,15 @@ def test_the_text_of_a_secret_or_private_line_is_not_shown(pyplay, task, options
     play(pyplay, lines("first", **options) | task)
     said = apply(pyplay, "--prune")
     assert (len(advice(said)), "Zq7canary" in said) == (1, False), said
+
+
+@long
+def test_the_removal_of_a_line_does_not_make_its_neighbours_secret(pyplay):
+    private = {"ping": {}, "no_log": True}
+    adopt(pyplay, private, lines("one", "two", "three"))
+    for texts, removed in ((["one", "two"], "-three"), (["one"], "-two")):
+        play(pyplay, private, lines(*texts))
+        assert removed in apply(pyplay, "--prune-existing=Table").split()
 
 
 @long
@@ -264,6 +280,19 @@ def test_a_host_that_an_excluded_host_adds_to_a_play_keeps_its_resources(pyplay,
     write(pyplay, *plays, {"hosts": "web", "tasks": [{"ping": {}}]})
     apply(pyplay, "-ihosts")
     assert "--limit excludes some hosts" in judged(pyplay, "-ihosts", "--limit=web1")["a"]
+
+
+@long
+@pytest.mark.parametrize("has_regrouped", [False, True])
+def test_a_host_that_has_left_its_group_is_pruned_under_a_limit_unless_a_task_may_add_it(pyplay, has_regrouped):
+    included = "- add_host: {name: web1, groups: web}" if has_regrouped else "[]"
+    pyplay.write({"hosts": INVENTORY, "db.yml": included, "t/a": "x"})
+    plays = {"hosts": "db", "tasks": [{"include_tasks": "{{ 'db' }}.yml"}]}, {"hosts": "web", "tasks": [copy("a")]}
+    write(pyplay, {"tasks": [{"ping": {}}]}, *plays)
+    apply(pyplay, "-ihosts")
+    pyplay.write({"hosts": INVENTORY.replace("[web]\nweb1", "web1\n[web]")})
+    said = apply(pyplay, "-ihosts", "--limit=web1", "--prune-existing=a")
+    assert ("a" in files(pyplay), "--limit excludes some hosts" in said) == (has_regrouped, has_regrouped), said
 
 
 @long

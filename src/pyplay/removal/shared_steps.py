@@ -113,7 +113,7 @@ def confirm(
     write_removals(console.output, document, has_causes=True)
     if project.secret_files.has_hidden:
         console.output.line(HOW_TO_REVEAL)
-    for line in cause_lines(console.output, document):
+    for line in cause_lines(console.output, document, operation):
         console.output.line(line)
     has_only_unknown_hosts = remover.unknown_hosts and not removals
     idle = "not possible, because the hosts are not in the inventory" if has_only_unknown_hosts else "nothing to do"

@@ -73,9 +73,9 @@ class PlanText:
         for line in _advice_lines(all_steps if lists_undecided else steps):
             self._output.line(line)
         table = _role_table(document) if sections.is_long else []
-        causes = pending_work_lines(document.get("owed", ())) + cause_lines(
-            self._output, orphans, is_probed=orphans["prunes"]
-        )
+        command = "destroy" if document.get("destroy") else "apply"
+        causes = pending_work_lines(document.get("owed", ()))
+        causes += cause_lines(self._output, orphans, command, is_probed=orphans["prunes"])
         return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
     def _write_legend(self, sections: Sections, document: JsonObject) -> None:

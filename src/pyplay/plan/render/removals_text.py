@@ -123,8 +123,8 @@ def _style_of(removal: JsonObject) -> str:
     return "left" if removal.get("remains") else disposition
 
 
-def cause_lines(output: Output, document: JsonObject, *, is_probed: bool = True) -> list[str]:
-    """Return the lines that lead a summary: the removals by cause, what is lost, and what may lock pyplay out."""
+def cause_lines(output: Output, document: JsonObject, command: str, *, is_probed: bool = True) -> list[str]:
+    """Return what leads the summary of `command`: the removals by cause, what is lost, and what may lock pyplay out."""
     styles = _STYLES if is_probed else _UNPROBED_STYLES
     hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by their counted removals, and the cause
     for group in document["groups"]:
@@ -139,7 +139,7 @@ def cause_lines(output: Output, document: JsonObject, *, is_probed: bool = True)
     lines = [f"On {names.of(affected)}, {counted}{condition}: {cause}" for (counted, cause), affected in hosts.items()]
     if len(lines) > _MAX_CAUSES and not output.verbosity:
         lines[_MAX_CAUSES:] = [f"… and {len(lines) - _MAX_CAUSES} more; -v lists them"]
-    lines += _existing_lines(document, names)
+    lines += _existing_lines(document, names, command)
     removals = (removal for group in document["groups"] for removal in group["removals"])
     lost = list(dict.fromkeys(_name_of(each) for each in removals if "loss" in each))
     if lost:
@@ -153,7 +153,7 @@ def cause_lines(output: Output, document: JsonObject, *, is_probed: bool = True)
     return list(map(one_line, lines))
 
 
-def _existing_lines(document: JsonObject, host_names: HostNames) -> Iterator[str]:
+def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -> Iterator[str]:
     """Yield a line for each role or task whose resources stay because they existed before the first apply."""
     by_owner: defaultdict[str, list[tuple[Sequence[str], JsonObject]]] = defaultdict(list)
     for group in document["groups"]:
@@ -163,20 +163,21 @@ def _existing_lines(document: JsonObject, host_names: HostNames) -> Iterator[str
     for owner, left in by_owner.items():
         hosts = host_names.of([*dict.fromkeys(host for hosts, _ in left for host in hosts)])
         resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
-        options = _existing_options([*dict.fromkeys(removal["prune_existing"] for _, removal in left)])
-        yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}).{options}"
+        options = _existing_options({removal["prune_existing"] for _, removal in left} - {""})
+        advice = f" To remove: {options}" if options else ""
+        yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}).{advice}"
+    if any(removal["prune_existing"] for left in by_owner.values() for _, removal in left):
+        yield f"You can add --prune-existing to `pyplay {command}` now or later. -v lists each resource."
 
 
-def _existing_options(names: Sequence[str]) -> str:
-    """Return the sentence that says how to remove the resources with these values of `--prune-existing`."""
-    keys = [shlex.quote(name) for name in names if name.startswith("*:")]
-    others = [shlex.quote(name) for name in names if name and not name.startswith("*:")]
-    if not (keys or others):
-        return ""
-    sentence = f" To remove: --prune-existing {(others or keys)[0]}"
-    if others and keys:
-        return f"{sentence} (some need their own key, such as {keys[0]})"
-    return f"{sentence} (and the keys of the others)" if len(keys) > 1 else sentence
+def _existing_options(names: set[str]) -> str:
+    """Return the options with these values of `--prune-existing`, which are names and keys.
+
+    Several keys are shown only as a form to fill in. A role's packages may include some that the whole system uses.
+    """
+    keys = {name for name in names if name.startswith("*:")}
+    shown_keys = keys if len(keys) == 1 else {f"*:{key.split(':')[1]}:NAME" for key in keys}
+    return " ".join(f"--prune-existing {shlex.quote(name)}" for name in (*sorted(names - keys), *sorted(shown_keys)))
 
 
 def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:

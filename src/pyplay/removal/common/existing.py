@@ -32,6 +32,8 @@ if TYPE_CHECKING:
     from pyplay.plan.model.removals import Removal
 
 _FIRST_REGULAR_ID = 1000  # accounts below it usually come with the system or a package
+# The firewall and its default policy outlast their role. Without the role's rules, they would block every service.
+_FIREWALL_RULES = ("iptables", "ufw_rule")
 _KEY_COLON = re.compile(r":(?!\s)")  # unlike the colon in `nginx : Install`
 
 
@@ -57,7 +59,7 @@ class ExistingResources:
         """Whether the resource existed before, and a name matches it."""
         if not self._names or entry.ownership is Ownership.OWNED:
             return False
-        texts = {text for claim in entry.last_claims if not claim.implied for text in _names_of_task(claim)}
+        texts = {text for claim in entry.last_claims if not claim.implied for text in _names_of(entry, claim)}
         matching = [
             name
             for name in self._names
@@ -97,6 +99,8 @@ class ExistingResources:
         key = str(entry.shown._replace(scope="*"))
         if not _is_removable(removal):
             name = ""
+        elif role and entry.key.kind in _FIREWALL_RULES:
+            name = key
         elif self._is_declared_whole(removal):
             name = role or task or key
         else:  # a task that edits /etc/sudoers is no reason to advise deleting it, and nobody wants to lose sshd
@@ -142,12 +146,13 @@ def _is_file(entry: LedgerEntry) -> bool:
     return entry.key.kind == "path" and (entry.attributes or {}).get("type") not in ("directory", "link")
 
 
-def _names_of_task(claim: Claim) -> Iterator[str]:
+def _names_of(entry: LedgerEntry, claim: Claim) -> Iterator[str]:
     """Yield the names of the task of `claim`, with and without its role, and those of the roles around it."""
     for name in filter(None, (claim.name, claim.title)):
         yield from (name, name.partition(" : ")[2] or name)
-    for role in Address(claim.address).roles:
-        yield from (role, f"role:{role}")
+    if entry.key.kind not in _FIREWALL_RULES:
+        for role in Address(claim.address).roles:
+            yield from (role, f"role:{role}")
 
 
 def _matches_key(entry: LedgerEntry, name: str) -> bool:
