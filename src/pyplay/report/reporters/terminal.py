@@ -12,6 +12,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.shortening import shorten
 from pyplay.report.lines import host_and_delegate, item_label
 from pyplay.report.live.rows import format_duration
 from pyplay.report.output import format_banner
@@ -150,11 +151,9 @@ class TerminalReporter(TextReporter):
             number = failed.setdefault(ended.task_id, len(failed))
             self._summary.setdefault((title, failure.reason), {})[ended.host] = number
 
-    def _flush_banner(self) -> None:
-        """Write the task's banner. A name that is wider than the usual banner is wrapped."""
-        if self._pending_banner:
-            replace(self._output, columns=self._output.width + 1).wrapping().line(self._pending_banner)
-            self._pending_banner = ""
+    def _write_banner(self, banner: str) -> None:
+        """Write a banner. A name that is wider than the usual banner is wrapped."""
+        replace(self._output, columns=self._output.width + 1).wrapping().line(banner)
 
     def _write_failure_line(self, text: str, colour: str) -> None:
         """Write a part of a failure, wrapped to the terminal."""
@@ -213,7 +212,7 @@ class TerminalReporter(TextReporter):
             masked = self._output.mask(reason)
             if len(hosts) > 1 and re.search(rf"(?<!\w){re.escape(hosts[0])}(?!\w)", masked):
                 masked = f"for example on {hosts[0]}: {masked}"
-            short = masked if len(masked) <= _MAX_SUMMARY_WIDTH else masked[:_MAX_SUMMARY_WIDTH] + "…"
+            short = shorten(masked, _MAX_SUMMARY_WIDTH)
             yield one_line(f"  [{host_list(hosts, self._output.verbosity)}] {short}"), "error"
         if len(entries) > MAX_SUMMARY_ENTRIES:
             yield f"and {len(entries) - MAX_SUMMARY_ENTRIES} more, shown above", ""
