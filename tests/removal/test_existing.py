@@ -6,17 +6,22 @@ import shlex
 import shutil
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from prunes import apply, copy, judged, write
 
-from pyplay.ledger.model import Claim, Key, LedgerEntry
+from pyplay.base.dataclass import replace
+from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.model import Change
 from pyplay.ledger.resources.undo import UndoRule
+from pyplay.ledger.runs import RunRecord
 from pyplay.plan.model.removals import Disposition
 from pyplay.remote.module_utils.undo import shipped
 from pyplay.remote.module_utils.undo.context import LeftInPlace
 from pyplay.removal.common.dispositions import own_disposition
 from pyplay.removal.common.existing import ExistingResources
+from pyplay.removal.execute import probing_existing
 
 long = pytest.mark.long
 RELOAD = {"name": "Reload", "command": "touch {{ playbook_dir }}/reloaded"}
@@ -85,6 +90,7 @@ def test_a_name_is_a_role_a_task_or_a_key(name, is_removed):
         ("user", "ann", {"uid": 1001}, {"watched": ("shell", "groups:adm")}, False),
         ("user", "ann", {"uid": 1001}, {"watched": ("groups:docker",)}, True),
         ("user", "root", {"uid": 0}, {"watched": ("password",)}, True),
+        ("user", "nobody", {"uid": 65534}, {"watched": ("shell",)}, True),
         ("user", "shop", {"uid": 998}, {"arguments": {"system": True}}, False),
         ("group", "sudo", {"gid": 27}, {}, True),
     ],
@@ -229,6 +235,22 @@ def test_a_prune_does_not_restore_the_playbooks_own_earlier_values(pyplay, modes
     assert f"{(pyplay.root / 't/login').stat().st_mode & 0o777:04o}" == (
         "0644" if first_apply_has_set_mode else modes[1]
     )
+
+
+@pytest.mark.parametrize(
+    ("earlier", "is_restored"),
+    [({}, False), ({"claims": ()}, True), ({"attributes": {"content": "first"}}, True), ({"accepted": True}, True)],
+    ids=["declared", "no task", "another text", "imported"],
+)
+def test_neither_does_it_restore_one_that_release_0_9_saved_as_the_original(monkeypatch, earlier, is_restored):
+    claim = Claim(stack="s", host="web1", address="s > Web > Login", watched=("content",))
+    found = LedgerEntry(key=Key("web1", "path", "/etc/login"), attributes={"content": "leaked"}, claims=(claim,))
+    entry = replace(found, attributes={"content": "fresh"}, original=found.attributes, ownership=Ownership.ADOPTED)
+    change = ChangeRecord(change=Change.UPDATE, entry=entry, previous=replace(found, **earlier))
+    monkeypatch.setattr(probing_existing, "read_runs", lambda _: [RunRecord(name="1", stack="s", operation="apply")])
+    removal = own_disposition(entry, [claim], lambda *_: UndoRule(remove=True, restore=True), with_data=False)
+    [decided] = probing_existing.without_own_text(SimpleNamespace(changes=lambda _: [change]), [removal])
+    assert (removal.changes, decided.changes) == (True, is_restored)
 
 
 @long
