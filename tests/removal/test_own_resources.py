@@ -135,7 +135,7 @@ def test_a_prune_names_once_what_removed_commands_and_their_handlers_have_create
 )
 def test_a_removal_names_a_table_that_was_compiled_before_the_first_apply(pyplay, run, prune, no_log, text):
     (pyplay.root / "one/Zq7.db").touch()
-    task = {"name": "Login", "copy": {"dest": "ROOT/one/Zq7", "content": ""}, "notify": "Compile", "no_log": no_log}
-    prune(task, handlers=[{"name": "Compile", "command": "true"}])
+    task = {"name": "Login", "copy": {"dest": "ROOT/one/{{ file }}", "content": ""}, "vars": {"file": "Zq7"}}
+    prune(task | {"notify": "Compile", "no_log": no_log}, handlers=[{"name": "Compile", "command": "true"}])
     said = run("destroy", "site.yml")
     assert (text in said, "Zq7" in said) == (True, not no_log), said

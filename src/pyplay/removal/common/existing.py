@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.removals import Removal
 
-_FIRST_REGULAR_ID = 1000  # accounts below it usually come with the system or a package
+_SYSTEM_IDS = (range(1000), range(60001, 65536))  # such accounts, like `nobody`, come with the system or a package
 # The firewall and its default policy outlast their role. Without the role's rules, they would block every service.
 _FIREWALL_RULES = ("iptables", "ufw_rule")
 _KEY_COLON = re.compile(r":(?!\s)")  # unlike the colon in `nginx : Install`
@@ -130,7 +130,7 @@ class ExistingResources:
         if id_option := kind_of(kind).number_option:  # a user or a group
             only_joins_groups = bool(watched) and all(name.startswith(MEMBERSHIP) for name in watched)
             number = attributes.get(id_option)
-            is_regular = isinstance(number, int) and number >= _FIRST_REGULAR_ID
+            is_regular = isinstance(number, int) and not any(number in ids for ids in _SYSTEM_IDS)
             return not only_joins_groups and (is_regular or any(map(self._asks_for_system_account, claims)))
         return True
 
