@@ -254,7 +254,7 @@ pyplay_resources:
     identity: [name|db]
     endpoint: &postgresql [login_host|host, login_port|port=5432]
     replicated: true
-    place: &postgresql_place [login_unix_socket|unix_socket, connect_params, PGHOST, PGSERVICE]
+    place: &postgresql_place [login_host|host, login_unix_socket|unix_socket, connect_params, PGHOST, PGSERVICE]
     harmless:
       - &postgresql_login login_user|login|login_password|session_role|trust_input
       - &postgresql_tls ssl_mode|ca_cert|ssl_rootcert|ssl_cert|ssl_key
@@ -326,7 +326,9 @@ pyplay_resources:
     each: name|db
     endpoint: &mysql [login_host, login_port=3306]
     replicated: true
-    place: &mysql_place [login_unix_socket, config_file=~/.my.cnf, config_overrides_defaults=false]
+    place: &mysql_place [
+      login_host=localhost, login_unix_socket, config_file=~/.my.cnf, config_overrides_defaults=false,
+    ]
     harmless:
       - &mysql_login login_user|login_password|connect_timeout|check_implicit_admin|sql_log_bin
       - &mysql_tls ca_cert|ssl_ca|client_cert|ssl_cert|client_key|ssl_key|check_hostname
