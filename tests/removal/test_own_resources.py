@@ -105,14 +105,28 @@ def test_each_item_of_a_list_is_removed_by_itself_if_the_task_has_created_it(pyp
 def test_a_file_that_a_command_has_created_gets_no_wider_mode(pyplay, run, prune, command):
     (pyplay.root / "etc/old").touch()
     (pyplay.root / "etc/old").chmod(0o644)
-    paths = ["etc/key", "one/key", "etc/old"]
+    paths = ["etc/key", "one/key", "two/key", "etc/old"]
     prune(
         {"name": "Watched", "shell": "umask 022; echo key | tee ROOT/etc/key >ROOT/etc/old"},
         {"name": "Named", "shell": {"cmd": "umask 022; echo key >ROOT/one/key", "creates": "ROOT/one/key"}},
+        {"name": "Unseen", "shell": "umask 022; cd ROOT/two; echo key >key"},
         {"file": {"path": "ROOT/{{ item }}", "mode": "0600"}, "loop": paths},
     )
     text = run(*command, code=2 * ("undo" in command)) if command else prune()
-    assert [(pyplay.root / path).stat().st_mode & 0o777 for path in paths] == [0o600, 0o600, 0o644], text
+    assert [(pyplay.root / path).stat().st_mode & 0o777 for path in paths] == [0o600, 0o600, 0o600, 0o644], text
+
+
+@pytest.mark.parametrize("destroys", [False, True])
+def test_the_file_of_a_commands_creates_is_named_even_if_it_existed_before(pyplay, run, prune, destroys):
+    (pyplay.root / "one/gone").touch()
+    tasks = [
+        {"name": name, "command": {"cmd": f"touch {name}", "chdir": "ROOT/one", "creates": name}}
+        for name in ("gone", "stays", "skipped")
+    ]
+    prune(*tasks)
+    said = run("destroy", "site.yml") if destroys else prune(tasks[1], tasks[2] | {"when": False})
+    named = [line.rpartition("/")[2] for line in said.splitlines() if "Not removed" in line]
+    assert sorted(named) == (["gone.", "skipped.", "stays."] if destroys else ["gone."])
 
 
 def test_a_prune_names_once_what_removed_commands_and_their_handlers_have_created(prune):

@@ -24,6 +24,7 @@ from pyplay.calls.login_guard import WARN
 from pyplay.inspection.observed import forget_observed
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError, StaleError
+from pyplay.ledger.host_records import read_records
 from pyplay.ledger.runs import read_runs
 from pyplay.ledger.store.trimming import trim
 from pyplay.plan.model.removals import Disposition, Orphans, Removal
@@ -167,6 +168,15 @@ class Destroying:
         notes = [] if remover.ledger.scopes(self.stack) else [_nothing_to_destroy(self.stack)]
         return [*notes, *stack_notes(remover.project, remover.ledger, self.stack, self._decided)]
 
+    def _file_notes(self, removals: Sequence[Removal]) -> Iterator[str]:
+        """Name the files that commands have created. A host may have those, but no resource to remove."""
+        remover, hosts = self.remover, {removal.claim.host for removal in removals}
+        recorded = (record.host for record in read_records(remover.ledger, self.stack))
+        hosts.update(
+            host for host in recorded if remover.project.inventory.get_host(host) and remover.covers_host(host)
+        )
+        return notes_on(remaining_files(remover.ledger, self.stack, hosts, removals, lambda _: not self._request.only))
+
     def _orphans(self, removals: Sequence[Removal]) -> Orphans:
         """Return what the destroy shows for its probed `removals`."""
         ledger, stack, listed = self.remover.ledger, self.stack, {removal.key for removal in removals}
@@ -175,9 +185,8 @@ class Destroying:
             for scope in ledger.scopes(stack)
         )
         left = sum(count_left(entries, stack) for entries in unlisted)
-        hosts = {removal.claim.host for removal in removals}
         notes = (
-            *notes_on(remaining_files(ledger, stack, hosts, removals, lambda _: not self._request.only)),
+            *self._file_notes(removals),
             *self.remover.notes(),
             *self._notes,
             *self._stack_notes(),
@@ -195,7 +204,7 @@ class Destroying:
         """Show the destroy. Return None if it is to be carried out, and otherwise the exit code."""
         self._is_empty = not self.remover.ledger.scopes(self.stack)
         if self._is_empty:
-            for line in self._stack_notes():
+            for line in (*self._file_notes(()), *self._stack_notes()):
                 self.remover.print_line(line)
             return 0
         probed = self._probe(diff=self._request.diff)

@@ -78,7 +78,7 @@ def with_removals(
     removals = with_handlers(project, plays_by_host, plan.orphans.removals)
     if orphans.prunes:
         removals = with_rolling_plays(remover, plan, trace, removals)
-        files = remaining_files(ledger, basis.stack, plays_by_host, removals, removed_from(project, plays_by_host))
+        files = remaining_files(ledger, basis.stack, plays_by_host, removals, removed_from(project, plan))
         paths = tuple((machine, file.path) for machine, file in files)
         plan = replace(
             plan, orphans=replace(plan.orphans, notes=(*plan.orphans.notes, *notes_on(files)), remaining_files=paths)

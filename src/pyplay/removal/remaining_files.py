@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.inspection.observed import observed_by_machine
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.ledger.host_records import read_records
 from pyplay.ledger.model import Key
-from pyplay.ledger.observed_files import ObservedFiles
+from pyplay.ledger.observed_files import ObservedFile, ObservedFiles
 from pyplay.plan.model.removals import Disposition
 from pyplay.removal.common.needs import needs_of
 from pyplay.removal.orphans.loaded_tasks import LoadedTasks
@@ -21,9 +22,9 @@ from pyplay.report.shown import join_names
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.observed_files import ObservedFile
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.removals import Removal
+    from pyplay.plan.model.steps import Plan
     from pyplay.run.project import Project
 
 _MAX_LISTED = 20
@@ -44,8 +45,7 @@ def remaining_files(
     ending_keys = {removal.key for removal in ending}
     deleted = {removal.key for removal in ending if removal.disposition is Disposition.REMOVE}
     found: list[tuple[str, ObservedFile]] = []
-    for machine, files in observed_by_machine(ledger, stack, hosts).items():
-        created = ObservedFiles(ledger, machine).created
+    for machine, files in _created_files(ledger, stack, hosts).items():
         staying = {
             key: entry for key, entry in ledger.entries(machine).items() if entry.claims and key not in ending_keys
         }
@@ -53,9 +53,9 @@ def remaining_files(
             name for each in ending if each.key.scope == machine for claim in each.claims for name in claim.notify
         }
         handlers -= {name for entry in staying.values() for claim in entry.claims for name in claim.notify}
-        for file in files:
+        for file in files.values():
             key = Key(machine, "path", file.path)
-            if file.path not in created or file.state is None or key in staying:
+            if key in staying:
                 continue
             goes = any(Key(machine, *path) in deleted for path in (key.id, *needs_of(key.id, ())))
             if not goes and (is_removed(file) or handlers & {file.task, file.task.rpartition(" : ")[2]}):
@@ -63,12 +63,33 @@ def remaining_files(
     return found
 
 
-def removed_from(project: Project, plays_by_host: Mapping[str, Sequence[str]]) -> Callable[[ObservedFile], bool]:
+def _created_files(ledger: Ledger, stack: str, hosts: Collection[str]) -> Mapping[str, Mapping[str, ObservedFile]]:
+    """Return the files of commands by machine and path. One that only a `creates` option tells of has no address."""
+    by_machine: defaultdict[str, dict[str, ObservedFile]] = defaultdict(dict)
+    for each in (path for record in read_records(ledger, stack) for path in record.command_paths):
+        if each.host in hosts and each.option == "creates" and each.path:
+            file = ObservedFile(each.path, {}, stack, each.host, "", each.task, each.route, "", is_hidden=False)
+            by_machine[each.machine][file.path] = file
+    for machine, files in observed_by_machine(ledger, stack, hosts).items():
+        created = ObservedFiles(ledger, machine).created
+        by_machine[machine] |= {file.path: file for file in files if file.path in created and file.state is not None}
+    return by_machine
+
+
+def removed_from(project: Project, plan: Plan) -> Callable[[ObservedFile], bool]:
     """Return a function that says whether the plays of a file's host no longer have the task of that file."""
     loaded = cache(partial(LoadedTasks, project))
 
+    @cache
+    def task_names(host: str) -> set[str]:
+        plays = plan.hosts[host].plays
+        tasks = (task for task in loaded().tasks if project.loader.plays[task.play_id].address in plays)
+        return {*(task.label for task in tasks), *(project.secrets.mask(step.name) for step in plan.hosts[host].steps)}
+
     def is_removed(file: ObservedFile) -> bool:
-        if not any(Address(file.address).is_inside(play) for play in plays_by_host[file.host]):
+        if not file.address:
+            return file.task not in task_names(file.host)
+        if not any(Address(file.address).is_inside(play) for play in plan.hosts[file.host].plays):
             return True
         include = loaded().include_of(file.address)
         is_skipped = include and not any(task.address.startswith(include.content) for task in loaded().tasks)

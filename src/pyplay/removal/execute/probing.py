@@ -76,7 +76,7 @@ def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
 
 def _with_kept_mode(removal: Removal) -> Removal:
     if removal.gone or (removal.changes and not removal.reason):
-        return replace(removal, reason="a command created it, so its mode is not widened")
+        return replace(removal, reason="a command may have created it, so its mode is not widened")
     return removal
 
 

@@ -12,6 +12,7 @@ from pyplay.ledger.locks import now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.planning.controller.apply.progress import ApplyFeature
 from pyplay.recording.controller.applied_actions import AppliedActions
+from pyplay.recording.controller.command_files import CommandFiles
 from pyplay.recording.controller.first_reading import read_unchecked
 from pyplay.recording.controller.rebuilt_hosts import findings_of_rebuilt
 from pyplay.recording.controller.refresh import LastReading
@@ -110,19 +111,22 @@ class Readings(ApplyFeature):
 
 
 class HostRecords(ApplyFeature):
-    """Records which actions have run, which trees rsync has sent, and which rebuilt hosts now have this stack."""
+    """Records which actions have run, what commands and rsync have left, and which rebuilt hosts have this stack."""
 
     def begin(self) -> None:
         self._trees = UnreadTrees()
+        self._files = CommandFiles(self.apply.plan)
         self._steps = AppliedSteps(self.recording.ledger, self.recording.stack)
         edit_records(self.recording.ledger, self.recording.stack, self._steps.edit_at_begin(self.apply.plan))
 
     def result_received(self, result: TaskResult) -> None:
         self._trees.add(result)
+        self._files.add(result)
 
     def end(self) -> None:
         apply, ledger, stack = self.apply, self.recording.ledger, self.recording.stack
         mask, has_all_hosts = apply.project.secrets.mask, not apply.project.options.limit
+        self._files.record(ledger)
         edits = [
             self._steps.edit_at_end(apply.plan, apply.succeeded, apply.observer.has_run),
             self._trees.edit(apply.succeeded if apply.is_whole_run else (), mask),
