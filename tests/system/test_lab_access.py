@@ -142,3 +142,15 @@ def test_a_new_user_skips_the_uid_of_a_home_that_an_undo_has_left(lab, run, prun
     prune({"user": {"name": "bob", "system": system}})
     assert lab.exec(HOST, "stat -c %U /home/ann; id -un bob").split() == ["UNKNOWN", "bob"]
     assert (int(lab.exec(HOST, "id -u bob")) < 1000) is system
+
+
+@pytest.mark.parametrize("has_group_task", [False, True])
+def test_a_new_group_skips_the_gid_of_a_home_that_a_prune_has_left(lab, prune, has_group_task):
+    team = {"group": {"name": "team"}}  # so ann's GID is not her UID
+    prune(team, {"user": {"name": "ann"}})
+    prune(team)
+    if has_group_task:
+        prune(team, {"group": {"name": "bob"}}, {"user": {"name": "bob", "group": "bob"}})
+    else:
+        prune(team, {"user": {"name": "bob"}})
+    assert lab.exec(HOST, "stat -c '%U %G' /home/ann /home/bob").split() == ["UNKNOWN", "UNKNOWN", "bob", "bob"]

@@ -85,7 +85,7 @@ class Terms:
         each: The arguments of many calls, which the host makes in check mode instead of this one.
         differences: Whether a call that would change something, or fails, also names the files that differ.
         user_directories: For a call that may give a user a UID, the recorded directories whose owners the host checks.
-        left_homes: For a call that may create a user, the homes that removals have left, each with its user's name.
+        left_homes: For a call that may create an account, the homes that removals have left, each with its user's name.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])

@@ -122,7 +122,7 @@ class AppliedCalls:
             else None,
         )
         ledger_view = self._recorder.ledger_view
-        if ledger_view is not None and not brief and traits_of(call.name).name == "user":
+        if ledger_view is not None and not brief and traits_of(call.name).name in ("user", "group"):
             machine = self._recorder.machine()
             terms = replace(
                 terms,

@@ -77,6 +77,9 @@ class Group(Survey):
         group = _group_target(
             self.args["name"], self.args["local"], with_values(self.args, "gid") if self.present else None
         )
+        is_new = self.present and group.before is None
+        if is_new and self.args["gid"] is None and "left_homes" in self.module.terms and not self.module.check_mode:
+            self.args["gid"] = homes.safe_id("gid", self.args, self.module.terms["left_homes"])
         # Files keep the old gid, so a new gid may affect any file. `opaque` marks effects that cannot be listed.
         group.opaque = group.before is not None and group.wanted not in ({}, group.before)
         group.opaque |= self.present and _has_kept_files("group", group.identity)
@@ -110,7 +113,7 @@ class User(Survey):
         if user.before is None:
             user.unknown = ["uid"]
             if args["uid"] is None and "left_homes" in self.module.terms and not self.module.check_mode:
-                args["uid"] = homes.safe_uid(args, self.module.terms["left_homes"])
+                args["uid"] = homes.safe_id("uid", args, self.module.terms["left_homes"])
             if args["home"] is None:
                 user.derived["home"] = _default_home(name)
             if args["group"] is None and observe_group(name, args["local"]) is None:

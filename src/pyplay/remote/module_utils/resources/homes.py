@@ -1,9 +1,10 @@
-"""Choose a UID that owns no left home, and warn about who owns which home, for a user that gets a UID.
+"""Choose an ID that owns no left home, and warn about who owns which home, for a user that gets a UID.
 
 A removed user's home keeps its numeric owner, and useradd hands that number out again. Only the owners of directories
 are read, and only in a bounded number of locations.
 """
 
+import grp
 import itertools
 import os
 import pwd
@@ -21,35 +22,52 @@ _MAX_ENTRIES = 10000  # that are read in one parent directory
 _MAX_SHOWN = 5
 
 
-def safe_uid(args: dict, left_homes: "dict[str, str]") -> "int | None":
-    """Return the UID for the new user of `args`, or None if the host's own choice cannot be that of a left home.
+def safe_id(option: str, args: dict, left_homes: "dict[str, str]") -> "int | None":
+    """Return the `option` "uid" or "gid" for the new account of `args`, or None if the host's own choice is safe.
 
-    It is the next one in useradd's order that owns no such home. A user who returns gets the UID of the own home.
+    It is the next one in useradd's order that owns no left home. An account that returns gets that of its own home.
     """
+    order = _id_order(option, args)
+    # A user's own group gets the user's number if that is free. Otherwise it might get that of a left home.
+    options = ("uid", "gid") if option == "uid" and args["group"] is None else (option,)
+    own, foreign = [], set()
+    for home, name in sorted(left_homes.items()):
+        for each in options:
+            number = _owner(os.path.realpath(home), each)
+            if number is None or number not in order or not _is_free(each, number):
+                continue
+            if name != args["name"]:
+                foreign.add(number)
+            elif each == option:
+                own.append(number)
+    if not (own or foreign):
+        return None
+    used = [entry[2] for entry in (pwd.getpwall() if option == "uid" else grp.getgrall())]
+    after_last = max([order.index(number) + 1 for number in used if number in order], default=0)
+    free = (n for n in itertools.chain(order[after_last:], order) if all(_is_free(each, n) for each in options))
+    return next((number for number in itertools.chain(own, free) if number not in foreign), None)
+
+
+def _id_order(option: str, args: dict) -> range:
+    """Return the values of `option` in the order in which useradd or groupadd tries them. Source: login.defs(5)."""
     try:
         text = files.read_bytes("/etc/login.defs").decode("utf-8", "replace")
     except OSError:
         text = ""
-    limits = {"UID_MIN": 1000, "UID_MAX": 60000, "SYS_UID_MIN": 101}  # Source: login.defs(5).
-    limits.update((name, int(value)) for name, value in re.findall(r"(?m)^\s*(\w*UID_M..)\s+(\d+)", text))
-    limits.update((name.upper(), args[name]) for name in ("uid_min", "uid_max") if args[name] is not None)
+    limits = {"MIN": 1000, "MAX": 60000, "SYS_MIN": 101}
+    for system, end, value in re.findall(r"(?m)^\s*(SYS_)?%s_(MIN|MAX)\s+(\d+)" % option.upper(), text):
+        limits[system + end] = int(value)
+    for end in ("min", "max"):
+        if args[option + "_" + end] is not None:
+            limits[end.upper()] = args[option + "_" + end]
     if args["system"]:
-        order = range(limits.get("SYS_UID_MAX", limits["UID_MIN"] - 1), limits["SYS_UID_MIN"] - 1, -1)
-    else:
-        order = range(limits["UID_MIN"], limits["UID_MAX"] + 1)
-    owners = [(_owner(os.path.realpath(home)), name) for home, name in sorted(left_homes.items())]
-    reserved = [(uid, name) for uid, name in owners if uid is not None and uid in order and _is_free(uid)]
-    if not reserved:
-        return None
-    foreign = {uid for uid, name in reserved if name != args["name"]}
-    own = [uid for uid, _ in reserved if uid not in foreign]
-    after_last = max([order.index(user.pw_uid) + 1 for user in pwd.getpwall() if user.pw_uid in order], default=0)
-    candidates = itertools.chain(own, order[after_last:], order)
-    return next((uid for uid in candidates if uid not in foreign and _is_free(uid)), None)
+        return range(limits.get("SYS_MAX", limits["MIN"] - 1), limits["SYS_MIN"] - 1, -1)
+    return range(limits["MIN"], limits["MAX"] + 1)
 
 
-def _is_free(uid: int) -> bool:
-    return files.user_name(uid) == str(uid)
+def _is_free(option: str, number: int) -> bool:
+    name_of = files.user_name if option == "uid" else files.group_name
+    return name_of(number) == str(number)
 
 
 def inherited_directories(name: str, uid: int, homes: "list[str]", recorded: "dict[str, str]") -> str:
@@ -107,10 +125,10 @@ def _children(parents: "Iterable[str]") -> "Iterator[str]":
             continue
 
 
-def _owner(path: str) -> "int | None":
-    """Return the UID that owns the directory `path`, or None if there is no directory that can be seen."""
+def _owner(path: str, option: str = "uid") -> "int | None":
+    """Return the "uid" or "gid" of the directory `path`, or None if there is no directory that can be seen."""
     try:
         path_stat = os.lstat(path)
     except OSError:
         return None
-    return path_stat.st_uid if stat.S_ISDIR(path_stat.st_mode) else None
+    return getattr(path_stat, "st_" + option) if stat.S_ISDIR(path_stat.st_mode) else None
