@@ -184,7 +184,7 @@ def test_destroy_does_not_bring_back_drift_that_was_put_back(pyplay: CommandLine
     if later:
         apply(pyplay, later)
     assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
-    assert tree(pyplay) == {"found": "original"}
+    assert tree(pyplay) == {"found": "ours" if later else "original"}  # it matched its task, so it has no original
 
 
 def managed(content: str = "original", mode: str = "0644") -> list[Any]:
@@ -196,31 +196,32 @@ MODE_FIRST = [{"file": {"path": "t/found", "mode": "0600"}}, copy("found", "orig
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("by_hand", "applies", "content"),
+    ("by_hand", "applies", "last_declared"),
     [
-        pytest.param("chmod 666 found", [managed("new")], "original", id="mode drifts, content changes"),
-        pytest.param("chmod 666 found", [managed(mode="0600")], "original", id="mode drifts and changes"),
-        pytest.param("echo x >found", [managed(mode="0600")], "original", id="content drifts, mode changes"),
-        pytest.param("echo x >found", [MODE_FIRST], "original", id="another task changes the mode first"),
-        pytest.param("echo x >found", [managed(mode="0600"), managed("new")], "original", id="content changes later"),
-        pytest.param("rm found", [managed(), managed("new")], "original", id="recreated, and changed later"),
-        pytest.param("rm found; ln -s x found", [managed(mode="0600")], "original", id="type drifts"),
-        pytest.param("echo x >found", [managed("new")], "new", id="the original content is gone"),
+        pytest.param("chmod 666 found", [managed("new")], ("new", 0o644), id="mode drifts, content changes"),
+        pytest.param("chmod 666 found", [managed(mode="0600")], ("original", 0o600), id="mode drifts and changes"),
+        pytest.param("echo x >found", [managed(mode="0600")], ("original", 0o600), id="content drifts, mode changes"),
+        pytest.param("echo x >found", [MODE_FIRST], ("original", 0o600), id="another task changes the mode first"),
+        pytest.param("echo x >found", [managed(mode="0600"), managed("new")], ("new", 0o644), id="content is later"),
+        pytest.param("rm found", [managed(), managed("new")], ("new", 0o644), id="recreated, and changed later"),
+        pytest.param("rm found; ln -s x found", [managed(mode="0600")], ("original", 0o600), id="type drifts"),
+        pytest.param("echo x >found", [managed("new")], ("new", 0o644), id="content drifts and changes"),
     ],
 )
+@pytest.mark.parametrize("first", ["original", "theirs"], ids=["matched", "overwritten"])
 def test_drift_is_not_saved_as_the_original(
-    pyplay: CommandLine, by_hand: str, applies: list[Any], content: str
+    pyplay: CommandLine, by_hand: str, applies: list[Any], last_declared: tuple[str, int], first: str
 ) -> None:
-    pyplay.write({"t/found": "original"})
+    pyplay.write({"t/found": first})
     found = pyplay.root / "t/found"
-    found.chmod(0o644)
+    found.chmod(0o640 if first == "theirs" else 0o644)
     apply(pyplay, managed())
     subprocess.run(["/bin/sh", "-c", by_hand], cwd=found.parent, check=True)
     for tasks in applies:
         assert apply(pyplay, tasks).code == 0
     done = pyplay("destroy", "site.yml", "--auto-approve")
-    assert (done.code, found.read_text(), found.lstat().st_mode) == (0, content, 0o100644)
-    assert ("its previous content was not saved" in done.out) == (content == "new")
+    content, mode = ("theirs", 0o640) if first == "theirs" else last_declared
+    assert (done.code, found.read_text(), found.lstat().st_mode) == (0, content, 0o100000 | mode)
 
 
 @pytest.mark.long
