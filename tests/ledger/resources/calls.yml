@@ -19,7 +19,7 @@ recurse:
   expect: [update path $D/d]
 link:
   setup: touch a b c; ln -s a l
-  file: {path: $D/l, src: b, state: link, mode: "0600"}
+  file: {path: $D/l, src: b, state: link, mode: "0600", follow: true}
   expect: [update path $D/l, update path $D/b]
   race: ln -sf c l
 hard link:
