@@ -270,7 +270,7 @@ def test_without_a_record_only_a_deleted_task_prunes_and_the_user_decides_the_re
     write(pyplay, {"tasks": [copy("{{ item }}", loop=["c"])]})
     out = apply(pyplay, "-ia,", "--prune")
     assert (out.count(Reason.NO_RECORD), files(pyplay)) == (2, ["a *", "a b", "c"])
-    words = next(shlex.split(line.partition("to remove: pyplay")[2]) for line in out.splitlines() if "a *'" in line)
+    words = next(shlex.split(line.partition("to remove: pyplay")[2]) for line in out.splitlines() if r"a \*'" in line)
     assert (pyplay(*words, "--auto-approve").code, files(pyplay)) == (0, ["a b", "c"])
     again = pyplay(*words, "--auto-approve")
     assert (again.code, "has no resource" in again.err) == (1, True)

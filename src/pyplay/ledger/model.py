@@ -82,6 +82,11 @@ class Key(NamedTuple):
         """The resource within its scope."""
         return ResourceId(self.kind, self.identity)
 
+    @property
+    def pattern(self) -> str:
+        """The key for a command line, on which a `*` in its identity would also match other resources."""
+        return str(self._replace(identity=self.identity.replace("*", r"\*")))
+
     def __str__(self) -> str:
         return ":".join(self)
 

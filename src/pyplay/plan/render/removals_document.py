@@ -97,7 +97,7 @@ def _commands(orphans: Orphans, removal: Removal, scopes: Iterable[str]) -> dict
     """Return the commands that remove and forget the resource of `removal` in `scopes`, if it stays or fails."""
     if not removal.remains and not removal.probe.is_refused:
         return {}
-    keys = [shlex.quote(str(removal.entry.shown._replace(scope=scope))) for scope in scopes]
+    keys = [shlex.quote(removal.entry.shown._replace(scope=scope).pattern) for scope in scopes]
     commands = {"forget_command": " ".join((orphans.forget_command, *keys))}
     if removal.remains and removal.advice.removable_with is not None:
         words = [orphans.destroy_command, *removal.advice.removable_with]

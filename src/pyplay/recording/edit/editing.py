@@ -46,8 +46,8 @@ def matches(entry: LedgerEntry, patterns: Sequence[str], stack: str | None = Non
 
 
 def matches_pattern(text: str, pattern: str) -> bool:
-    """Whether `text` matches `pattern`, in which only `*` is special."""
-    return fnmatchcase(text, pattern.replace("[", "[[]").replace("?", "[?]"))
+    """Whether `text` matches `pattern`, in which only `*` is special, unless a backslash precedes it."""
+    return fnmatchcase(text, pattern.replace("[", "[[]").replace("?", "[?]").replace(r"\*", "[*]"))
 
 
 def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> Iterator[LedgerEntry]:

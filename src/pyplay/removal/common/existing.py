@@ -96,7 +96,7 @@ class ExistingResources:
             return removal
         task = claim.title if claim.secret else claim.name
         role = "" if claim.secret else role  # the address may hold the secret
-        key = str(entry.shown._replace(scope="*"))
+        key = entry.shown._replace(scope="*").pattern
         if not _is_removable(removal):
             name = ""
         elif role and entry.key.kind in _FIREWALL_RULES:

@@ -51,7 +51,9 @@ class Selection:
     def __init__(self, ledger: Ledger, stack: str, names: Sequence[str]) -> None:
         names = [as_stored(ledger, name) for name in names]
         entries = list(matching_entries(ledger, names, stack)) if names else []
-        keys_by_name = {str(name): entry.key for entry in entries for name in (entry.shown, entry.key)}
+        keys_by_name = {
+            name: entry.key for entry in entries for name in (str(entry.shown), entry.shown.pattern, str(entry.key))
+        }
         self._spelled_out = {keys_by_name[name] for name in names if name in keys_by_name}
         self._names = {keys_by_name[name]: name for name in names if name in keys_by_name}  # as they are reported
         patterns = [name for name in names if name not in keys_by_name]
@@ -162,7 +164,7 @@ def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
     words = ["pyplay", "destroy", *request.playbooks]
     words += _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS, "stack", "with_data"))
     for entry in entries:
-        words += ["--only", str(entry.shown)]
+        words += ["--only", entry.shown.pattern]
     return shlex.join(words)
 
 
