@@ -69,8 +69,10 @@ LEFT = LedgerEntry(key=KEY, attributes=A, ownership=OWNED, ended=(claim(),))
         pytest.param(entry(A), resource(None, A), ADOPTED, A, id="deleted by hand and created again is adopted"),
         pytest.param(entry(A), resource(B, A), OBSERVED, None, id="repairing drift adopts nothing"),
         pytest.param(entry(None), resource(A, None), OBSERVED, None, id="removing what came by hand adopts nothing"),
-        pytest.param(entry(A), resource(B, C), ADOPTED, A, id="a drifted mode is not the original"),
-        pytest.param(entry(A), resource(LINK, C), ADOPTED, A, id="a drifted type is not the original"),
+        pytest.param(entry(A), resource(B, C), OBSERVED, None, id="a drifted mode is not the original"),
+        pytest.param(entry(A), resource(LINK, C), OBSERVED, None, id="a drifted type is not the original"),
+        pytest.param(entry(A), resource(A, C), OBSERVED, None, id="a declared mode is not the original"),
+        pytest.param(entry(A, accepted=True), resource(B, C), ADOPTED, A, id="an imported mode is the original"),
         pytest.param(
             entry(A),
             resource(state("b", owner=1), state("b", owner=2)),
@@ -217,7 +219,9 @@ KEPT = {"content": "text", "written": "2", "edits": [1]}
     ("recorded", "found", "older", "kept"),
     [
         pytest.param(None, {"content": "1"}, {}, KEPT, id="nothing was recorded"),
-        pytest.param({"content": "1"}, {"content": "1"}, {}, KEPT, id="no drift"),
+        pytest.param({"content": "1"}, {"content": "1"}, {"content": "first"}, KEPT, id="no drift"),
+        pytest.param({"content": "1"}, {"content": "1"}, {}, {}, id="declared content is not saved"),
+        pytest.param({"content": "1"}, {"content": "x"}, {}, {}, id="nor is drifted content in its place"),
         pytest.param(
             {"live": "1"},
             {"live": "x"},
@@ -228,7 +232,7 @@ KEPT = {"content": "text", "written": "2", "edits": [1]}
         pytest.param(
             {"content": "1"},
             {"content": "x"},
-            {},
+            {"content": "first"},
             {"content": False, "written": "2"},
             id="drifted content is not saved",
         ),

@@ -460,5 +460,9 @@ def test_deleting_a_file_that_was_only_edited_is_not_advised(pyplay):
     (pyplay.root / "rules").chmod(0o640)
     assert pyplay("apply", "site.yml", "--auto-approve").code == 0
     pyplay.write({"site.yml": play % ""})
-    text = pyplay("plan", "site.yml", "--prune").out
-    assert ("to stop tracking: " in text, "to remove: " in text) == (True, False), text
+    text = pyplay("plan", "site.yml", "--prune", "-v").out
+    assert ("to stop tracking: " in text, "  to remove: " in text, "--prune-existing" in text) == (
+        True,
+        False,
+        False,
+    ), text
