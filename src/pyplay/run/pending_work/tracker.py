@@ -235,8 +235,11 @@ class PendingTracker(ForwardingObserver):
 
     def _replace(self, host: str, old: PendingWork, handlers: Iterable[Task]) -> None:
         """Carry `handlers` over in place of `old`."""
-        del self._hosts[host].unnotified[old.key]
-        self._carry_over_new(host, map(old.for_handler, handlers))
+        state, new = self._hosts[host], list(map(old.for_handler, handlers))
+        del state.unnotified[old.key]
+        if old.key in state.of_prune:
+            state.of_prune.update({work.key for work in new} - state.left_over)
+        self._carry_over_new(host, new)
         self._withdraw(host, old)
 
     def _notify_due(self, iterator: PlayIterator, host: str, flush: Task, handlers: Mapping[str, Task]) -> None:
