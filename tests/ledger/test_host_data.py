@@ -30,6 +30,7 @@ WITHOUT_HOSTS = {
     documents.SOURCES,
     documents.READS,
     documents.TASKS,
+    documents.REVISION,
     documents.KEY,
     documents.SECRETS,
 }

@@ -43,7 +43,7 @@ CLAIMS = {  # the reports of each run; then ownership, attributes, original and 
     "changed": ([[report("a", A, B)], [report("a", B, C)]], ("adopted", C, A, 1)),
     "only asked for": ([[report("a", A, A)]], ("observed", A, None, 1)),
     "removed": ([[report("a", A, None)]], ("adopted", None, A, 1)),
-    "somebody's is put back": ([[report("a", A, A)], [report("a", None, A)]], ("adopted", A, A, 1)),
+    "somebody's is put back": ([[report("a", A, A)], [report("a", None, A)]], ("observed", A, None, 1)),
     "somebody made it anew": (
         [[report("a", None, A)], [report("a", A, None)], [report("a", B, B)]], ("observed", B, None, 1),
     ),

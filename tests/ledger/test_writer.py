@@ -82,7 +82,7 @@ def saving(before, after, **kept):
      {"content": "a", "label": "l"}, {"content": "b", "label": "l"}),
     ([[saving(A, A)], [saving(B, A, content="by hand")]], "", {"content": "by hand"}),
     ([[saving(A, A)], [saving(B, C, content="by hand", written="C")]],
-     {"content": False, "written": "C"}, {"content": "by hand", "written": "C"}),
+     "", {"content": "by hand", "written": "C"}),
     ([[saving(None, A)], [saving(B, C, content="by hand", written="C")]],
      {"content": "by hand", "written": "C"}, {"content": "by hand", "written": "C"}),
 ])  # fmt: skip
@@ -114,7 +114,7 @@ OF_APP = {"type": "file", "owner": "app", "content": "A", "mode": "1"}
     ([], report("a", None, A), {"users": ["app"], "first_user": "app"}),
     ([], report("a", A, B), {"users": ["app"], "first_user": "app"}),
     ([], report("a", A, A), {"users": ["app"]}),
-    ([report("a", A, A)], report("a", A, B), {"users": ["app"], "first_user": "app"}),
+    ([report("a", A, A)], report("a", A, B), {"users": ["app"]}),  # the file matched its task, so it stays observed
     ([report("a", None, A)], report("a", A, A), ""),
     ([report("a", None, A)], report("a", B, B), ""),
     ([report("a", None, A)], report("a", A, B), {"users": ["app"]}),
