@@ -6,17 +6,22 @@ import shlex
 import shutil
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from prunes import apply, copy, judged, write
 
-from pyplay.ledger.model import Claim, Key, LedgerEntry
+from pyplay.base.dataclass import replace
+from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.model import Change
 from pyplay.ledger.resources.undo import UndoRule
+from pyplay.ledger.runs import RunRecord
 from pyplay.plan.model.removals import Disposition
 from pyplay.remote.module_utils.undo import shipped
 from pyplay.remote.module_utils.undo.context import LeftInPlace
 from pyplay.removal.common.dispositions import own_disposition
 from pyplay.removal.common.existing import ExistingResources
+from pyplay.removal.execute import probing_existing
 
 long = pytest.mark.long
 RELOAD = {"name": "Reload", "command": "touch {{ playbook_dir }}/reloaded"}
@@ -85,6 +90,7 @@ def test_a_name_is_a_role_a_task_or_a_key(name, is_removed):
         ("user", "ann", {"uid": 1001}, {"watched": ("shell", "groups:adm")}, False),
         ("user", "ann", {"uid": 1001}, {"watched": ("groups:docker",)}, True),
         ("user", "root", {"uid": 0}, {"watched": ("password",)}, True),
+        ("user", "nobody", {"uid": 65534}, {"watched": ("shell",)}, True),
         ("user", "shop", {"uid": 998}, {"arguments": {"system": True}}, False),
         ("group", "sudo", {"gid": 27}, {}, True),
     ],
@@ -96,6 +102,12 @@ def test_what_a_task_only_uses_or_adjusts_needs_its_key(kind, identity, attribut
     bare = identity.partition(":")[0]
     assert [is_removed("mail"), is_removed(f"*{bare}*"), is_removed(f"web1:{kind}:*")] == [not needs_key] * 3
     assert is_removed(f"*:{kind}:{bare}")
+
+
+@pytest.mark.parametrize("kind", ["ufw_rule", "iptables"])
+def test_a_role_does_not_stand_for_its_firewall_rules(kind):
+    removals = [removal_of(kind, "allow:80", {}, [name]) for name in ("mail", "Set up", f"*:{kind}:allow:*")]
+    assert [removal.changes for removal in removals] == [False, True, True]
 
 
 def test_destroy_false_outranks_the_name():
@@ -137,6 +149,7 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
     of_role, of_task = sorted(advice(said), key=len, reverse=True)
     assert (f"'info root' in {pyplay.root}/t/table" in of_role, "pyplay destroy" in said) == (True, False)
     assert of_task.endswith("(task 'other'). To remove: --prune-existing other")
+    assert "add --prune-existing to `pyplay apply`" in said
     assert files(pyplay) == before
     apply(pyplay)
     apply(pyplay, *shlex.split(of_role.partition("To remove: ")[2]))
@@ -152,6 +165,15 @@ def test_the_text_of_a_secret_or_private_line_is_not_shown(pyplay, task, options
     play(pyplay, lines("first", **options) | task)
     said = apply(pyplay, "--prune")
     assert (len(advice(said)), "Zq7canary" in said) == (1, False), said
+
+
+@long
+def test_the_removal_of_a_line_does_not_make_its_neighbours_secret(pyplay):
+    private = {"ping": {}, "no_log": True}
+    adopt(pyplay, private, lines("one", "two", "three"))
+    for texts, removed in ((["one", "two"], "-three"), (["one"], "-two")):
+        play(pyplay, private, lines(*texts))
+        assert removed in apply(pyplay, "--prune-existing=Table").split()
 
 
 @long
@@ -215,6 +237,22 @@ def test_a_prune_does_not_restore_the_playbooks_own_earlier_values(pyplay, modes
     )
 
 
+@pytest.mark.parametrize(
+    ("earlier", "is_restored"),
+    [({}, False), ({"claims": ()}, True), ({"attributes": {"content": "first"}}, True), ({"accepted": True}, True)],
+    ids=["declared", "no task", "another text", "imported"],
+)
+def test_neither_does_it_restore_one_that_release_0_9_saved_as_the_original(monkeypatch, earlier, is_restored):
+    claim = Claim(stack="s", host="web1", address="s > Web > Login", watched=("content",))
+    found = LedgerEntry(key=Key("web1", "path", "/etc/login"), attributes={"content": "leaked"}, claims=(claim,))
+    entry = replace(found, attributes={"content": "fresh"}, original=found.attributes, ownership=Ownership.ADOPTED)
+    change = ChangeRecord(change=Change.UPDATE, entry=entry, previous=replace(found, **earlier))
+    monkeypatch.setattr(probing_existing, "read_runs", lambda _: [RunRecord(name="1", stack="s", operation="apply")])
+    removal = own_disposition(entry, [claim], lambda *_: UndoRule(remove=True, restore=True), with_data=False)
+    [decided] = probing_existing.without_own_text(SimpleNamespace(changes=lambda _: [change]), [removal])
+    assert (removal.changes, decided.changes) == (True, is_restored)
+
+
 @long
 def test_an_undo_restores_them(pyplay):
     adopt(pyplay, *login("old"))
@@ -264,6 +302,19 @@ def test_a_host_that_an_excluded_host_adds_to_a_play_keeps_its_resources(pyplay,
     write(pyplay, *plays, {"hosts": "web", "tasks": [{"ping": {}}]})
     apply(pyplay, "-ihosts")
     assert "--limit excludes some hosts" in judged(pyplay, "-ihosts", "--limit=web1")["a"]
+
+
+@long
+@pytest.mark.parametrize("has_regrouped", [False, True])
+def test_a_host_that_has_left_its_group_is_pruned_under_a_limit_unless_a_task_may_add_it(pyplay, has_regrouped):
+    included = "- add_host: {name: web1, groups: web}" if has_regrouped else "[]"
+    pyplay.write({"hosts": INVENTORY, "db.yml": included, "t/a": "x"})
+    plays = {"hosts": "db", "tasks": [{"include_tasks": "{{ 'db' }}.yml"}]}, {"hosts": "web", "tasks": [copy("a")]}
+    write(pyplay, {"tasks": [{"ping": {}}]}, *plays)
+    apply(pyplay, "-ihosts")
+    pyplay.write({"hosts": INVENTORY.replace("[web]\nweb1", "web1\n[web]")})
+    said = apply(pyplay, "-ihosts", "--limit=web1", "--prune-existing=a")
+    assert ("a" in files(pyplay), "--limit excludes some hosts" in said) == (has_regrouped, has_regrouped), said
 
 
 @long

@@ -105,14 +105,28 @@ def test_each_item_of_a_list_is_removed_by_itself_if_the_task_has_created_it(pyp
 def test_a_file_that_a_command_has_created_gets_no_wider_mode(pyplay, run, prune, command):
     (pyplay.root / "etc/old").touch()
     (pyplay.root / "etc/old").chmod(0o644)
-    paths = ["etc/key", "one/key", "etc/old"]
+    paths = ["etc/key", "one/key", "two/key", "etc/old"]
     prune(
         {"name": "Watched", "shell": "umask 022; echo key | tee ROOT/etc/key >ROOT/etc/old"},
         {"name": "Named", "shell": {"cmd": "umask 022; echo key >ROOT/one/key", "creates": "ROOT/one/key"}},
+        {"name": "Unseen", "shell": "umask 022; cd ROOT/two; echo key >key"},
         {"file": {"path": "ROOT/{{ item }}", "mode": "0600"}, "loop": paths},
     )
     text = run(*command, code=2 * ("undo" in command)) if command else prune()
-    assert [(pyplay.root / path).stat().st_mode & 0o777 for path in paths] == [0o600, 0o600, 0o644], text
+    assert [(pyplay.root / path).stat().st_mode & 0o777 for path in paths] == [0o600, 0o600, 0o600, 0o644], text
+
+
+@pytest.mark.parametrize("destroys", [False, True])
+def test_the_file_of_a_commands_creates_is_named_even_if_it_existed_before(pyplay, run, prune, destroys):
+    (pyplay.root / "one/gone").touch()
+    tasks = [
+        {"name": name, "command": {"cmd": f"touch {name}", "chdir": "ROOT/one", "creates": name}}
+        for name in ("gone", "stays", "skipped")
+    ]
+    prune(*tasks)
+    said = run("destroy", "site.yml") if destroys else prune(tasks[1], tasks[2] | {"when": False})
+    named = [line.rpartition("/")[2] for line in said.splitlines() if "Not removed" in line]
+    assert sorted(named) == (["gone.", "skipped.", "stays."] if destroys else ["gone."])
 
 
 def test_a_prune_names_once_what_removed_commands_and_their_handlers_have_created(prune):
@@ -130,8 +144,12 @@ def test_a_prune_names_once_what_removed_commands_and_their_handlers_have_create
     assert "Not removed" not in prune(*rest, handlers=handlers)
 
 
-def test_a_removal_names_a_table_that_was_compiled_before_the_first_apply(pyplay, run, prune):
-    (pyplay.root / "one/login.db").touch()
-    task = {"copy": {"dest": "ROOT/one/login", "content": ""}, "notify": "Compile"}
-    prune(task, handlers=[{"name": "Compile", "command": "true"}])
-    assert "/one/login.db remains" in run("destroy", "site.yml")
+@pytest.mark.parametrize(
+    ("no_log", "text"), [(False, "/one/Zq7.db remains"), (True, ".db file beside that of the task 'Login' remains")]
+)
+def test_a_removal_names_a_table_that_was_compiled_before_the_first_apply(pyplay, run, prune, no_log, text):
+    (pyplay.root / "one/Zq7.db").touch()
+    task = {"name": "Login", "copy": {"dest": "ROOT/one/{{ file }}", "content": ""}, "vars": {"file": "Zq7"}}
+    prune(task | {"notify": "Compile", "no_log": no_log}, handlers=[{"name": "Compile", "command": "true"}])
+    said = run("destroy", "site.yml")
+    assert (text in said, "Zq7" in said) == (True, not no_log), said
