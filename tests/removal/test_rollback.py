@@ -237,3 +237,156 @@ def test_an_undo_that_cannot_finish_names_the_rollback(site):
 )
 def test_a_rollback_without_a_revision_says_why(site, words, environ, message):
     assert message in site.rollback(*words, code=5, **environ).err
+
+
+READERS = """
+    - hosts: a
+      gather_facts: false
+      roles: [ROLE]
+      tasks:
+        - {name: Configure, template: {src: app.j2, dest: "{{ top }}/a"}, register: configured}
+        - name: Readers
+          when: WHEN
+          block:
+            - {include_vars: {dir: settings}}
+            - {include_tasks: "steps/{{ 'more' }}.yml"}
+            - {include_role: {name: lazy}}
+            - {copy: {src: "{{ item }}", dest: "{{ top }}/"}, with_fileglob: conf.d/*.conf}
+            - {copy: {src: "{{ item }}", dest: "{{ top }}/first"}, with_first_found: [motd/a, motd/default]}
+            - {copy: {src: "{{ playbook_dir }}/etc/issue", dest: "{{ top }}/issue"}}
+            - {copy: {src: tree/, dest: "{{ top }}/"}}
+            - {template: {src: page.j2, dest: "{{ top }}/page"}}
+            - {copy: {content: "{{ lookup('file', 'texts/note') }}", dest: "{{ top }}/note"}}
+            - {copy: {content: "{{ grouped }} {{ included }} {{ stepped }} {{ 1 | word }}", dest: "{{ top }}/words"}}
+            - {copy: {content: "{{ lookup('env', 'RELEASE') or 'good' }}", dest: "{{ top }}/release"}}
+"""
+FILTER = "class FilterModule:\n    def filters(self):\n        return {'word': lambda _: 'WORD'}\n"
+ROLE_TASK = '- {template: {src: role.j2, dest: "{{ top }}/role"}}'
+
+
+def sources(word):
+    plain = ("conf.d/1.conf", "motd/default", "etc/issue", "tree/leaf", "parts/head", "texts/note", "app.j2")
+    return dict.fromkeys((*plain, "etc/step"), word) | {
+        "page.j2": "{% include 'parts/head' %}",
+        "settings/1.yml": f"included: {word}",
+        "steps/more.yml": f"- set_fact: {{stepped: {word}}}\n- copy: src=etc/step dest={{{{ top }}}}/step",
+        "roles/lazy/tasks/main.yml": f"- copy: content={word} dest={{{{ top }}}}/lazy",
+        "group_vars/all/1.yml": f"grouped: {word}",
+        "filter_plugins/words.py": FILTER.replace("WORD", word),
+        f"roles/{word}/tasks/main.yml": ROLE_TASK,
+        f"roles/{word}/templates/role.j2": word,
+    }
+
+
+@pytest.mark.parametrize("when", ["true", "configured is changed"])
+def test_nothing_of_the_checkout_is_applied(site, when):
+    """With the condition, the good apply has skipped the tasks that the rollback runs."""
+    run, playbook = site.run, READERS.replace("WHEN", when)
+    run.write(sources("good") | {"site.yml": playbook.replace("ROLE", "good")})
+    assert run("site.yml").code == 0
+    good = site.files
+    assert run("apply", "site.yml", "--auto-approve").code == 0
+    shutil.rmtree(run.root / "roles/good")
+    added = {"conf.d/2.conf": "bad", "motd/a": "bad", "tree/new": "bad", "templates/page.j2": "bad"}
+    added |= {"settings/2.yml": "included: bad", "group_vars/all/2.yml": "grouped: bad", "files/texts/note": "bad"}
+    run.write(sources("bad") | added | {"site.yml": playbook.replace("ROLE", "bad").replace("Configure", "Renamed")})
+    assert (done := run("apply", "site.yml", "--auto-approve", RELEASE="bad")).code == 0, done
+    (run.root / "site.yml").unlink()
+    site.rollback(RELEASE="bad")
+    assert site.files == good
+
+
+@pytest.mark.parametrize(
+    ("expression", "change"),
+    [
+        ("lookup('file', place ~ '/one')", {"unnamed/one": "bad"}),
+        ("query('fileglob', place ~ '/*') | map('basename') | sort", {"unnamed/bad": ""}),
+        ("lookup('first_found', [place ~ '/bad', place ~ '/one'])", {"unnamed/bad": ""}),
+    ],
+)
+def test_a_file_that_the_revision_lacks_is_read_only_if_it_has_not_changed(site, expression, change):
+    tasks = """- {command: echo unnamed, register: named}
+        - {copy: {content: "{{ READ }}", dest: "{{ f }}.read"}, vars: {place: "{{ named.stdout }}"}}"""
+    site.run.write({"unnamed/one": "good"})
+    good = site.apply("one", "--limit", "a", more=tasks.replace("READ", expression))
+    site.apply("two", "--limit", "a")
+    site.rollback()
+    site.run.write(change)
+    done = site.rollback(good, code=2)
+    assert "is not stored in the revision" in done.out + done.err
+    assert "bad" not in site.files["a.read"]
+
+
+def test_a_file_that_a_local_task_renders_is_read_as_it_is_now(site):
+    tasks = """- {copy: {content: VERSION, dest: "{{ playbook_dir }}/built"}, delegate_to: localhost}
+        - {copy: {src: built, dest: "{{ f }}.built"}}"""
+    site.run.write({"built": "zero"})
+    site.apply("one", more=tasks.replace("VERSION", "one"))
+    good = site.files
+    site.apply("two", more=tasks.replace("VERSION", "one"))
+    site.rollback()
+    assert site.files == good
+
+
+def test_a_file_that_the_good_apply_fetched_into_the_project_is_found(site):
+    tasks = """- {fetch: {src: "{{ top }}/key", dest: fetched/key, flat: true}}
+        - {copy: {content: "{{ lookup('file', 'fetched/key') }}", dest: "{{ f }}.key"}}"""
+    (site.top / "key").write_text("k")
+    site.apply("one", more=tasks)
+    good = site.files
+    site.apply("two", more=tasks)
+    site.rollback()
+    assert site.files == good
+
+
+def test_a_vault_file_is_restored_and_stays_secret(site):
+    def apply(secret):
+        site.run.write({"group_vars/all.yml": f"token: {secret}\n"})
+        assert site.run("vault", "encrypt", "group_vars/all.yml", *password).code == 0
+        site.apply("{{ token }}", *password, "-e", json.dumps({"extras": [secret[:3]]}))
+
+    password = ("--vault-password-file", "../password")
+    site.run.write({"../password": "sesame"})
+    apply(f"old-{CANARY}")
+    apply(f"new-{CANARY[::-1]}")
+    done = site.rollback("--diff", "-v")
+    assert site.files == everywhere(f"old-{CANARY}") | {f"{host}.old": "x" for host in "abc"}
+    assert [secret for secret in (CANARY, CANARY[::-1]) if secret in done.out + done.err] == []
+
+
+def test_the_revision_of_a_saved_plan_is_what_was_planned(site, tmp_path):
+    first = site.run.root
+    site.run.write({"app.j2": "one"})
+    assert site.run("plan", "site.yml", "--out", "../site.plan").code == 0
+    site.run.root = shutil.copytree(first, tmp_path / "job")
+    shutil.rmtree(first)
+    first.mkdir()  # local tasks run there
+    site.run.write({"app.j2": "edited"})
+    assert site.run("apply", "../site.plan").code == 0
+    site.apply("two")
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+def test_revisions_survive_a_backup_and_renamings(site):
+    site.apply("one")
+    site.apply("two", "-e", '{"extras": ["x"]}')
+    site.run.write({"../dump": site.run("ledger", "pull").out})
+    shutil.rmtree(site.run.root / ".pyplay")
+    assert site.run("ledger", "push", "../dump").code == 0
+    (site.run.root / "site.yml").rename(site.run.root / "main.yml")
+    assert (done := site.run("ledger", "mv", "stack:site.yml", "stack:main.yml")).code == 0, done
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+def test_a_renamed_play_and_renamed_tasks_are_not_reported_as_remaining(site):
+    site.apply("one")
+    renamed = SITE.replace("- hosts: all", "- name: Site\n      hosts: all").replace("name: Configure", "name: Set up")
+    site.run.write({"app.j2": "two", "site.yml": renamed.replace("name: Drain", "name: Disable")})
+    assert site.run("apply", "site.yml", "--auto-approve", "-e", '{"extras": ["x"]}').code == 0
+    site.rollback()
+    assert site.files == everywhere("one")
+    assert site.run("drift").code == 0
+    site.apply("one")
+    assert "orphan" not in site.said.out.lower()

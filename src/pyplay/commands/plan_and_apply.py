@@ -71,6 +71,7 @@ class ApplyRequest:
     strict: bool = False
     allow_newer: bool = False
     allow_unplanned_commands: bool = False
+    no_revision: bool = False
 
 
 class Rollback(NamedTuple):
@@ -348,13 +349,8 @@ def carry_out(
         planned_at=proposal.snapshot.began.timestamp(),
         is_saved=bool(proposal.fingerprint),
     )
-    with (
-        reopened(proposal, lambda: open_project(run, replace(caller, is_brief=True), earlier=earlier)) as (
-            project,
-            console,
-        ),
-        console.reporting(),
-    ):
+    opening = partial(open_project, run, replace(caller, is_brief=True), earlier=earlier)
+    with reopened(proposal, opening) as (project, console), console.reporting():
         watch(project, console)
         console.shows_hidden_values = False
         if proposal.plan.destroys and proposal.plan.ledger is not None:
@@ -378,7 +374,7 @@ def carry_out(
                 locks=locks,
                 inputs=inputs_digest(proposal),
                 fingerprint=proposal.fingerprint,
-                source=returning or _supplied(proposal, project),
+                source=returning or (None if request.no_revision else _supplied(proposal, project)),
             )
             if code == 0:
                 _check_removed_for_drift(project, console, plan)
@@ -388,12 +384,12 @@ def carry_out(
 
 
 def _supplied(proposal: Proposal, project: Project) -> Supplied | None:
-    """Return the revision of an apply that has a ledger. A playset has stored that of its apply itself."""
+    """Return the revision of an apply that has a ledger."""
     from pyplay.plan.snapshot.revision import Revision  # noqa: PLC0415
     from pyplay.planning.controller.apply.revisions import Supplied  # noqa: PLC0415
 
     basis = proposal.plan.ledger
-    if basis is None or basis.checkout is None or "/.pyplay/" in basis.checkout.root:
+    if basis is None or basis.checkout is None:
         return None
     revision = Revision.of(proposal, project, basis.checkout.root)
     return Supplied(revision, revision.identity(proposal))

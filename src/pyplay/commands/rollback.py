@@ -75,14 +75,14 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         revision = _placed(_revision_of(ledger, target), settings, root_of(settings, own), stack)
         hosts = sorted(target.reached_hosts() if name else target.pending_hosts())
         stack.enter_context(chdir(revision.snapshot.directory))
-        reads = _recorder_of(revision)
+        reads = RevisionRecorder(revision.snapshot)
         with reads.installed():
             current = settings.changed(ledger_url=location) if settings.ledger_url else settings
             settings = _settings_of_revision(current)
         caller, request = replace(caller, settings=settings), _request(revision, target, given, settings)
         earlier = None
         if own.limit and hosts:
-            with _recorder_of(revision).installed():
+            with RevisionRecorder(revision.snapshot).installed():
                 earlier, _ = open_quietly(request, caller)
                 selected = select_names(earlier.inventory, ["all", "localhost"], limit=own.limit)
             hosts = sorted(set(hosts).intersection(selected))
@@ -183,15 +183,6 @@ def _placed(revision: Revision, settings: Settings, root: Path, stack: ExitStack
 def _remove_if_empty(directory: Path) -> None:
     if directory.is_dir() and not any(directory.iterdir()):
         directory.rmdir()
-
-
-def _recorder_of(revision: Revision) -> RevisionRecorder:
-    try:
-        return RevisionRecorder(revision.snapshot)
-    except AuthorError as error:
-        message = str(error.diagnostics[0].message).partition(" is too large")[0]
-        hint = "restore that file as it was in the revision"
-        raise AuthorError.of("plan-source", f"{message} was too large to store, and has changed", help=hint) from error
 
 
 def _settings_of_revision(current: Settings) -> Settings:

@@ -114,8 +114,11 @@ class RowCodec:
         head = b""
         if in_clear:
             head = _IN_CLEAR + in_clear + b"\n"
-        digest = self._key.digest(b"content\0" + head + data)[:32]
-        return digest, head + self._key.encrypt(zlib.compress(data))
+        return self.content_digest(head + data), head + self._key.encrypt(zlib.compress(data))
+
+    def content_digest(self, data: bytes) -> str:
+        """Return the same digest as the method `content`, without building the blob."""
+        return self._key.digest(b"content\0" + data)[:32]
 
     def read_content(self, blob: bytes) -> bytes | None:
         """Return a blob's content.

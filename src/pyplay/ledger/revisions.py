@@ -31,20 +31,22 @@ def has_revision(ledger: Ledger, name: str) -> bool:
 
 def save_revision(ledger: Ledger, name: str, manifest: str, files: Mapping[str, bytes]) -> None:
     """Store the revision `name`, unless another process has been faster. Raises LedgerError."""
-    blobs: dict[str, bytes] = {}
-
-    def add(content: bytes) -> str:
-        digest, blob = ledger.codec.content(content)
-        blobs[BLOB_PREFIX + digest] = blob
-        return BLOB_PREFIX + digest
-
-    index = add(json.dumps([manifest, {path: add(content) for path, content in files.items()}]).encode())
+    codec = ledger.codec
+    names = {path: BLOB_PREFIX + codec.content_digest(content) for path, content in files.items()}
+    index = json.dumps([manifest, names]).encode()
+    index_name = BLOB_PREFIX + codec.content_digest(index)
+    contents = {names[path]: content for path, content in files.items()} | {index_name: index}
 
     def transaction() -> Transaction:
-        document = ledger.document(REVISION, name)
+        document, others = ledger.document(REVISION, name), ledger.documents(REVISION)
         if document.body is not None:
             return Transaction()
-        return Transaction(put=[replace(document, body={"index": index, "blobs": sorted(blobs)})], blobs=blobs)
+        # Most files are stored already. If a revision that has them expires meanwhile, the write is repeated.
+        sharing = [other for other in others if not contents.keys().isdisjoint(other.body["blobs"])]
+        stored = {blob for other in sharing for blob in other.body["blobs"]}
+        blobs = {blob: codec.content(contents[blob])[1] for blob in contents.keys() - stored}
+        body = {"index": index_name, "blobs": sorted(contents)}
+        return Transaction(put=[replace(document, body=body)], blobs=blobs, unchanged=sharing)
 
     update(ledger, transaction)
 

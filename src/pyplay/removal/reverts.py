@@ -20,6 +20,7 @@ from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.removals import Disposition, Removal, by_machine
 from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import WHOLE_TASK
+from pyplay.recording.controller.applied_actions import AppliedActions, is_action
 from pyplay.recording.controller.hosts import resolve_intents
 from pyplay.recording.controller.revisions import runs_by_stack
 from pyplay.recording.worker.protection import check_removals
@@ -97,17 +98,19 @@ class Reverts:
         removals = self._newer.completed(probe(remover, removals, diff=project.options.diff))
         removals = with_handlers(project, {name: host.plays for name, host in hosts.items()}, removals)
         removals = self._with_plays(plan, schedule, with_actions(removals))
-        actions = (each for scope in list(self._newer.scopes) for each in self._newer.actions_in(scope))
+        actions = [each for scope in list(self._newer.scopes) for each in self._newer.actions_in(scope)]
+        applied = AppliedActions(self._ledger, self._target.run.stack, project.secrets.mask)
+        planned.note_renamed([each.claim for each in actions], applied)
         dropped = not_undone([each for each in actions if planned.lacks_action(each.claim)])
         self.remaining = [*self._remaining_lines([*not_undone(removals), *dropped]), *self._doubts(plan, project)]
         removals = [*self._with_own_entries(removals), *self._newer.with_observed_files(dropped)]
         keys = {removal.key for removal in removals}
         released = [each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE]
         removals += (each for each in (*released, *self._only_found(planned)) if each.key not in keys)
-        notes = ["Each host is reverted in its own batch, after its pre_tasks."] * any(
-            each.changes for each in removals
-        )
-        orphans = replace(plan.orphans, removals=tuple(removals), prunes=True, notes=(*notes, *self.remaining))
+        notes = list(self.remaining)
+        if any(each.changes for each in removals):
+            notes.insert(0, "Each host is reverted in its own batch, after its pre_tasks.")
+        orphans = replace(plan.orphans, removals=tuple(removals), prunes=True, notes=tuple(notes))
         return replace(plan, orphans=orphans)
 
     def _decided(self, remover: Remover, planned: _Planned) -> Iterator[Removal]:
@@ -165,7 +168,8 @@ class Reverts:
                     for key in (each.key for each in group if graph.waits_for(each)):
                         if plays[key] in order[: order.index(play) + 1]:
                             plays[key] = play
-                            self.late.update([key] * is_late)
+                            if is_late:
+                                self.late.add(key)
         return [replace(removal, rolling_play=plays.get(removal.key, "")) for removal in removals]
 
     def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
@@ -225,7 +229,9 @@ class _Planned:
         self.resources: dict[Key, list[Resource]] = {}
         self._items: set[tuple[str, str, str | None]] = set()  # by host, task and loop item; None stands for all items
         self._undecided: set[tuple[str, str]] = set()
-        self._handlers = {stable_address(task.address) for task in project.loader.tasks.values()}
+        self._renamed: dict[tuple[str, str], str] = {}  # the plan's address of an action, by host and newer address
+        tasks = project.loader.tasks.values()
+        self._tasks = {each for task in tasks for each in (stable_address(task.address), task.name) if each}
         for name, host in self.hosts.items():
             for step in host.steps:
                 for resource in (*step.managed, *(each for each in step.outlook.preview if not each.implied)):
@@ -240,10 +246,28 @@ class _Planned:
         """Whether the plan cannot tell what the task of `claim`, or the include around it, manages."""
         return any((claim.host, stable_address(each)) in self._undecided for each in Address(claim.address).lineage())
 
+    def note_renamed(self, claims: Sequence[Claim], applied: AppliedActions) -> None:
+        """Find the actions of `claims` that the plan has at another address, with the same name or arguments."""
+        addresses = {(claim.host, stable_address(claim.address)) for claim in claims}
+        recorded = applied.by_host()
+        digests = {(host, action.address): action.digest for host in recorded for action in recorded[host]}
+        unmatched: dict[tuple[str, str], str] = {}  # the addresses of planned actions, by host and by name or digest
+        for name, host in self.hosts.items():
+            for action in applied.actions_of(filter(is_action, host.steps)):
+                if (name, action.address) not in addresses:
+                    unmatched |= {(name, each): action.address for each in (action.name, action.digest) if each}
+        for claim in claims:
+            key = claim.host, stable_address(claim.address)
+            by_digest = unmatched.get((claim.host, digests.get(key, "")))
+            if address := by_digest or unmatched.get((claim.host, claim.name)):
+                self._renamed[key] = address
+
     def lacks_action(self, claim: Claim) -> bool:
         """Whether only a newer revision runs the action of `claim`."""
         address = stable_address(claim.address)
+        if claim.host not in self.hosts:
+            return False
         if claim.handler:
-            return claim.host in self.hosts and address not in self._handlers
-        is_run = any((claim.host, address, item) in self._items for item in (claim.item, None))
-        return claim.host in self.hosts and not is_run
+            return self._tasks.isdisjoint((address, claim.name))
+        addresses = (address, self._renamed.get((claim.host, address), address))
+        return not any((claim.host, each, item) in self._items for each in addresses for item in (claim.item, None))

@@ -28,8 +28,10 @@ APPLY_OPTIONS = (
         is_flag=True,
         help="Allow commands on network devices that were not in the plan, but become necessary during the apply.",
     ),
+    o.option("--no-revision", is_flag=True, hidden=True),  # for playsets, which store their revisions themselves
     *o.LIVE,
 )
+_CHOICES = ("auto_approve", "strict", "allow_newer", "allow_unplanned_commands", "no_revision")
 _OVERRIDABLE = frozenset({"forks", "parallelism", "lock_timeout", "no_refresh", "diff", "verbose"})
 
 
@@ -47,7 +49,7 @@ def command(**params: Any) -> int:
 
     check_options(params)
     paths = params["playbooks"]
-    choices = {name: params[name] for name in ("auto_approve", "strict", "allow_newer", "allow_unplanned_commands")}
+    choices = {name: params[name] for name in _CHOICES}
     if not any(map(is_plan_file, paths)):
         return plan_and_apply.apply(plan_and_apply.ApplyRequest(run=o.request(params), **choices), o.caller(params))
     if len(paths) > 1:

@@ -25,6 +25,10 @@ VARIABLE = "variable"
 """The kind of record for the environment."""
 CLOCK = "clock"
 """The kind of record for the time. If its subject is the key of a lookup's record, that lookup only tells the time."""
+SUPPLIED = "supplied"
+"""In a revision, the kind of record for a directory or file that belongs to it, with the time of its plan in ns."""
+OUTPUT = "output"
+"""In a revision, the kind of record for a path that its own tasks write. That is read from disk."""
 
 
 class FileStatus(NamedTuple):

@@ -44,33 +44,55 @@ def take_snapshot(recorder: Recorder, project: Project, plan: Plan) -> Snapshot:
     """Return the snapshot of what `project` read for `plan`, with the extra files added. Raises AuthorError."""
     playbook_dirs = list(dict.fromkeys(play.basedir for play in project.loader.plays.values()))
     role_dirs = list(dict.fromkeys(role.path for role in project.loader.roles.values()))
-    extra = ExtraFiles(recorder, _password_files(project))
-    for directory in project.plugins.folders("callback"):  # planning loads no callbacks, but the apply will
-        extra.add_tree(directory)
-    # These steps were not run in check mode, or an earlier step may change what they do.
-    uncertain_steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
-    if plan.ledger is not None:  # a rollback to this revision may run any of its tasks, and for other hosts
-        for task in project.loader.tasks.values():
-            extra.add_sources(task, task.args, project.loader.plays[task.play_id].basedir)
-        for source in project.options.inventory_sources:  # a script has only been run
-            extra.add_tree(inputs.abspath(source))
-    if plan.has_work or uncertain_steps or plan.ledger is not None:
-        _add_step_files(extra, project, uncertain_steps)
-        for files in project.inventory.vars_files:
-            for name in ("group_vars", "host_vars"):
-                extra.add_tree(os.path.join(files.basedir, name))
-        for directory in (*role_dirs, *playbook_dirs):
-            extra.add_project(directory)
-        if plan.undecided_plays or any(step.open_ended for step in uncertain_steps):
-            # There are tasks that the plan has not seen, and they may use any role.
-            beside_playbooks = [os.path.join(basedir, "roles") for basedir in playbook_dirs]
-            for directory in (*beside_playbooks, *project.settings.roles_path):
-                extra.add_roles(directory)
-        extra.add_variables()
+    if not recorder.reads_revision:  # that has its extra files, and must get none from the checkout
+        _add_extra_files(ExtraFiles(recorder, _password_files(project)), project, plan, playbook_dirs, role_dirs)
     snapshot = recorder.finish(playbook_dirs, role_dirs, project.secrets)
     # An apply may show these texts before the task that reads their secrets has run.
     secrets_in_texts = (secret for text in _file_texts(plan) for secret in project.secrets.parts_of(text))
     return replace(snapshot, secrets=tuple(dict.fromkeys((*snapshot.secrets, *secrets_in_texts))))
+
+
+def _add_extra_files(
+    extra: ExtraFiles, project: Project, plan: Plan, playbook_dirs: Sequence[str], role_dirs: Sequence[str]
+) -> None:
+    for directory in project.plugins.folders("callback"):  # planning loads no callbacks, but the apply will
+        extra.add_tree(directory)
+    # These steps were not run in check mode, or an earlier step may change what they do.
+    uncertain_steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
+    if not (plan.has_work or uncertain_steps or plan.ledger is not None):
+        return
+    _add_step_files(extra, project, uncertain_steps)
+    for files in project.inventory.vars_files:
+        for name in ("group_vars", "host_vars"):
+            extra.add_tree(os.path.join(files.basedir, name))
+    for directory in (*role_dirs, *playbook_dirs):
+        extra.add_project(directory)
+    if plan.undecided_plays or any(step.open_ended for step in uncertain_steps):
+        # There are tasks that the plan has not seen, and they may use any role.
+        _add_all_roles(extra, project, playbook_dirs)
+    if plan.ledger is not None:
+        _add_revision_files(extra, project, playbook_dirs, role_dirs)
+    extra.add_variables()
+
+
+def _add_all_roles(extra: ExtraFiles, project: Project, playbook_dirs: Sequence[str]) -> None:
+    beside_playbooks = [os.path.join(basedir, "roles") for basedir in playbook_dirs]
+    for directory in (*beside_playbooks, *project.settings.roles_path):
+        extra.add_roles(directory)
+
+
+def _add_revision_files(
+    extra: ExtraFiles, project: Project, playbook_dirs: Sequence[str], role_dirs: Sequence[str]
+) -> None:
+    """Add the files that a rollback may need. It may run the tasks and handlers that this plan has skipped."""
+    loaded_roles = [role.name for role in project.loader.roles.values()]
+    for task in project.loader.tasks.values():
+        extra.add_named_by(task, project.loader.plays[task.play_id].basedir)
+        if traits_of(task.resolved_action).name == "include_role" and task.args.get("name") not in loaded_roles:
+            _add_all_roles(extra, project, playbook_dirs)
+    extra.add_named_in_files(playbook_dirs, role_dirs)
+    for source in project.options.inventory_sources:  # a script has only been run
+        extra.add_tree(inputs.abspath(source))
 
 
 def _file_texts(plan: Plan) -> Iterator[str]:

@@ -5,7 +5,7 @@ The plan cannot evaluate some tasks, so it does not know which files they will r
 usual source directories are included, and only up to a size limit.
 """
 
-# ruff: noqa: PTH111, PTH118, PTH120  # paths stay as users wrote them
+# ruff: noqa: PTH111, PTH118, PTH119, PTH120  # paths stay as users wrote them
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ import os
 import re
 import shlex
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.lookups.search import candidates
 from pyplay.plan.model.snapshot import CONTENT, records_of
@@ -24,7 +24,7 @@ from pyplay.plan.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.language.playbook.model import Task
@@ -34,7 +34,15 @@ _MAX_PATHS = 20_000
 _FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils",
             "templates", "files")  # fmt: skip
 _SUFFIXES = (".yml", ".yaml", ".j2")
+_FILE_LOOPS = ("file", "fileglob", "first_found", "filetree", "community.general.filetree")
 _ENV_LOOKUP = re.compile(rb"""env['"]\s{0,9},\s{0,9}['"](\w{1,200})['"]""")
+_FILE_LOOKUP = re.compile(
+    rb"""['"](?:[\w.]+\.)?(?:file|fileglob|filetree|first_found|template|ini|csvfile|unvault)['"]\s{0,9},([^)]{1,400})"""
+    rb"|\{%[-+]?\s{0,9}(?:include|import|from|extends)\s([^%]{1,400})"
+)
+_SOURCE = re.compile(rb"""\bsrc(?:: {1,9}|=)(?:['"]([^'"\n]{1,400})|([^\s,}]{1,400}))""")
+_QUOTED = re.compile(rb"""['"]([^'"]+)['"]""")
+_OWN_DIRECTORY = re.compile(r"\{\{\s*(?:playbook_dir|role_path)\s*\}\}/")
 _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
 
 
@@ -81,6 +89,39 @@ class ExtraFiles:
         if source := plugin_source(task, args, basedir):
             self.add_tree(source)
 
+    def add_named_by(self, task: Task, basedir: str) -> None:
+        """Add the files of the project that `task` names as its source, or in its loop."""
+        traits = traits_of(task.resolved_action)
+        if task.args.get("remote_src"):
+            return
+        is_include = traits.statement or traits.name == "include_vars"
+        options = ("_raw_params", "file", "dir") if is_include else traits.local_file
+        sources = [*map(task.args.get, options)]
+        if task.loop_with in _FILE_LOOPS or any(isinstance(each, str) and "{" in each for each in sources):
+            sources.append(task.loop)
+        directories = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path), basedir]
+        for name in _strings_in(sources):
+            self._add_named(name.partition(" ")[0] if traits.text == "command" else name, directories)
+
+    def add_named_in_files(self, playbook_dirs: Sequence[str], role_dirs: Sequence[str]) -> None:
+        """Add the files of the project that the recorded playbooks, variables and templates name."""
+        for path, content in records_of(self._records, CONTENT):
+            if isinstance(content, bytes) and path.endswith(_SUFFIXES):
+                directories = [*(each for each in role_dirs if path.startswith(f"{each}/")), *playbook_dirs]
+                for name in _names_in(content):
+                    self._add_named(name.decode(errors="replace"), directories)
+
+    def _add_named(self, name: str, directories: Iterable[str]) -> None:
+        """Add `name` if it is below one of `directories`. For a template or a pattern, add its known directory."""
+        known, *unknown = re.split(r"[{*?\[]", _OWN_DIRECTORY.sub("", name), maxsplit=1)
+        relative = os.path.normpath(os.path.dirname(known) if unknown else known)
+        if not relative.isprintable() or relative.startswith(("/", "~")) or os.path.basename(relative) in (".", ".."):
+            return
+        for directory in directories:
+            path = os.path.normpath(os.path.join(directory, relative))
+            if os.path.lexists(path):
+                self.add_tree(path)
+
     def add_tree(self, path: str) -> None:
         """Add a file, or a whole directory tree. Links to directories below it are not entered."""
         if path in self._seen or len(self._seen) >= _MAX_PATHS:
@@ -116,11 +157,32 @@ class ExtraFiles:
                 continue
             for match in _ENV_LOOKUP.finditer(content):
                 name = match[1].decode()
-                line_start = content.rfind(b"\n", 0, match.start()) + 1
-                # Leave out the likes of `ansible_password: "{{ lookup('env', 'PW') }}"`.
-                is_password = _NAMES_A_PASSWORD.search(content[line_start : match.start()])
-                if name not in self._credentials and not is_password:
+                if name not in self._credentials and not _names_password(content, match.start()):
                     environ.get(name)  # reading the variable records it
+
+
+def _names_password(content: bytes, position: int) -> bool:
+    """Whether the line at `position` is like `ansible_password: "{{ lookup('env', 'PW') }}"`."""
+    line_start = content.rfind(b"\n", 0, position) + 1
+    return _NAMES_A_PASSWORD.search(content[line_start:position]) is not None
+
+
+def _names_in(content: bytes) -> Iterator[bytes]:
+    """Yield the file names in lookups, in a template's `include`, and in the `src` of tasks that were not loaded."""
+    for match in _FILE_LOOKUP.finditer(content):
+        if not _names_password(content, match.start()):
+            names = _QUOTED.findall(match[1] or match[2])
+            yield from (name.lstrip(b"/") for name in names)  # as in `playbook_dir ~ '/conf'`
+    for match in _SOURCE.finditer(content):
+        yield match[1] or match[2]
+
+
+def _strings_in(value: Any) -> Iterator[str]:
+    if isinstance(value, str):
+        yield value
+    elif is_map(value) or is_list(value):
+        for each in value.values() if is_map(value) else value:
+            yield from _strings_in(each)
 
 
 def plugin_source(task: Task, args: ModuleOptions, basedir: str) -> str | None:

@@ -58,6 +58,8 @@ _MAX_EAGER_BYTES = 1 << 20
 class Recorder(SnapshotView):
     """Records what is read from now on."""
 
+    reads_revision = False
+
     def __init__(self) -> None:
         self.blank = Snapshot(directory=os.getcwd(), began=dt.datetime.now().astimezone(), records={})
         super().__init__(self.blank)

@@ -8,9 +8,12 @@ These reads are not replayed:
 - files that the apply itself writes, so that a file which one task fetches reaches the next;
 - credentials, which are read under the replay key `LIVE`;
 - the environment inside a lookup that has no recorded result, which runs under `NESTED`.
+
+A rollback replays a revision, while the checkout holds a newer one. So it reads a path that the revision lacks only if
+that has not changed since.
 """
 
-# ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH208  # paths stay as users wrote them
+# ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH120, PTH208  # paths stay as users wrote them
 
 from __future__ import annotations
 
@@ -25,7 +28,9 @@ from pyplay.plan.model.snapshot import (
     CONTENT,
     LISTING,
     OF_PATHS,
+    OUTPUT,
     STAT,
+    SUPPLIED,
     VARIABLE,
     Failure,
     LargeFile,
@@ -65,6 +70,7 @@ class Replay(SnapshotView):
         super().__init__(snapshot)
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns = int(snapshot.began.timestamp() * 1e9)
+        self._supplied = {os.path.join(place, ""): since for place, since in records_of(self.records, SUPPLIED)}
         self._started_ns = time.time_ns()
         self._writes_here = writes_here
         # Note how the paths look before the first task, to tell the apply's own changes from earlier ones.
@@ -74,7 +80,16 @@ class Replay(SnapshotView):
         for path, content in records_of(self.records, CONTENT):
             if isinstance(content, LargeFile):
                 self._fingerprints[path] = _fingerprint(path)
-                _check_unchanged(path, content.digest)
+                self._check_large_file(path, content.digest)
+
+    def _check_large_file(self, path: str, digest: str) -> None:
+        with suppress(OSError):
+            if file_digest(path) == digest:
+                return
+        if self._supplied:
+            raise _newer_error(path)
+        message = f"{path} is too large to store in the plan, and changed after planning"
+        raise AuthorError.of("plan-source", f"{message}; restore it, or make a new plan")
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         """Return the plan's record of this `kind` of read for `path`, or None to read from disk."""
@@ -99,18 +114,36 @@ class Replay(SnapshotView):
     def _unrecorded(self, kind: str, path: str) -> Failure | None:
         """Handle a read that the plan did not make. Return a Failure, or None to read from disk.
 
-        Raises OSError for a file of the project that has changed since the plan.
+        Raises OSError for a file of the project that has changed since the plan, and AuthorError in a rollback.
         """
         if kind not in (STAT, LISTING, CONTENT) or CURRENT.get() is LIVE or self._is_changed_by_apply(path):
             return None
+        if f"{OUTPUT} {path}" in self.records:
+            return None
         if absent := self._absent_ancestor(path):
             return None if self._is_changed_by_apply(absent) else _ABSENT
+        if "/ansible_collections/" in path:  # each CI job reinstalls them, so they are always newer than the plan
+            return None
+        if kind != STAT or not os.path.isdir(path):
+            self._check_as_in_revision(path)
         is_source = path.startswith(self._projects) or f"{STAT} {path}" in self.records
-        # Each CI job reinstalls collections, so their files are always newer than the plan.
-        is_installed = "/ansible_collections/" in path
-        if kind == CONTENT and is_source and not is_installed and _fingerprint(path).changed_ns > self._planned_ns:
+        if kind == CONTENT and is_source and _fingerprint(path).changed_ns > self._planned_ns:
             raise _stale_error(path)
         return None
+
+    def _check_as_in_revision(self, path: str) -> None:
+        """Raise AuthorError if `path` belongs to a revision, and may have been changed, added or deleted since.
+
+        An OSError would not do: a search takes that for a missing file, and continues with the next.
+        """
+        since = next((since for place, since in self._supplied.items() if f"{path}/".startswith(place)), None)
+        if since is None:
+            return
+        existing = path
+        while not os.path.lexists(existing):  # a deletion changes the parent directory
+            existing = os.path.dirname(existing)
+        if _fingerprint(existing).changed_ns > since and not self._is_changed_by_apply(existing):
+            raise _newer_error(path)
 
     def _absent_ancestor(self, path: str) -> str:
         """If `path` or one of its parents did not exist when the plan was made, return that path.
@@ -170,9 +203,6 @@ def _stale_error(path: str) -> OSError:
     )
 
 
-def _check_unchanged(path: str, digest: str) -> None:
-    with suppress(OSError):
-        if file_digest(path) == digest:
-            return
-    message = f"{path} is too large to store in the plan, and changed after planning; restore it, or make a new plan"
-    raise AuthorError.of("plan-source", message)
+def _newer_error(path: str) -> AuthorError:
+    message = f"{path} is not stored in the revision, and may have changed since"
+    return AuthorError.of("plan-source", message, help="check that revision out, and apply it with --prune")

@@ -1,8 +1,8 @@
 """A *revision* is what the user supplied to an apply: the part of its snapshot that a rollback needs.
 
 It has the project's files, the environment variables that were read, the answers to prompts, and the options. Whatever
-describes the world is left out, and so is read again: facts, lookups, dynamic inventories, and files elsewhere on the
-controller, such as a certificate that is renewed there.
+describes the world is left out, and so is read again: facts, lookups, dynamic inventories, files that the tasks write
+on the controller, and files elsewhere on it, such as a certificate that is renewed there.
 """
 
 # ruff: noqa: PTH118  # paths stay as users wrote them
@@ -10,22 +10,40 @@ controller, such as a certificate that is renewed there.
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.plan.model.codec import decode, encode
-from pyplay.plan.model.snapshot import CONTENT, OF_PATHS, STAT, VARIABLE, FileStatus, LargeFile, Snapshot, records_of
+from pyplay.plan.model.snapshot import (
+    CONTENT,
+    OF_PATHS,
+    OUTPUT,
+    STAT,
+    SUPPLIED,
+    VARIABLE,
+    FileStatus,
+    LargeFile,
+    Snapshot,
+    records_of,
+)
+from pyplay.plan.model.steps import CONTROLLER, Verdict
 from pyplay.plan.snapshot.recorder import Recorder
 from pyplay.plan.snapshot.replay import Replay
 from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.supplied import inputs_digest
+from pyplay.remote.module_utils.options import to_bool
 from pyplay.run.request import RunRequest
+from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.fetch import local_path
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterator, Mapping
 
     from pyplay.plan.model.records import Proposal
+    from pyplay.plan.model.steps import Step
     from pyplay.run.project import Project
 
 _DECIDING = ("connection", "user", "become", "become_user", "become_method", "force_handlers")
@@ -55,16 +73,23 @@ class Revision(NamedTuple):
             *(text[1:] for text in project.request.extra_vars if text.startswith("@")),
             *filter(None, [project.settings.config_file]),
         )
-        places = (top, *snapshot.projects, *snapshot.roles, *named)
-        prefixes = tuple(os.path.join(os.path.normpath(os.path.join(snapshot.directory, each)), "") for each in places)
+        places = {
+            os.path.normpath(os.path.join(snapshot.directory, each))
+            for each in (top, *snapshot.projects, *snapshot.roles, *named)
+        }
+        prefixes = tuple(os.path.join(place, "") for place in places)
+        outputs = _outputs(proposal)
 
         def is_supplied(key: str) -> bool:
             kind, _, subject = key.partition(" ")
             if kind in OF_PATHS:
-                return f"{os.path.normpath(subject)}/".startswith(prefixes)
+                path = os.path.normpath(subject)
+                return f"{path}/".startswith(prefixes) and path not in outputs
             return kind == "prompt" or (kind == VARIABLE and subject != "HOME")
 
         records = {key: record for key, record in snapshot.records.items() if is_supplied(key)}
+        records |= {f"{OUTPUT} {path}": None for path in outputs if path.startswith(prefixes)}
+        records |= {f"{SUPPLIED} {place}": int(snapshot.began.timestamp() * 1e9) for place in places}
         given = RunRequest.of(proposal.options).options()
         options = {name: given[name] for name in _OPTIONS}
         return cls(options, replace(snapshot, records=records, secrets=()), root, top)
@@ -121,6 +146,8 @@ class Revision(NamedTuple):
         for key, record in old.records.items():
             kind, _, subject = key.partition(" ")
             records[f"{kind} {moved(subject)}"] = moved(record) if kind in ("realpath", VARIABLE) else record
+            if kind == SUPPLIED and moved(subject) != subject:  # the age of another checkout's files proves nothing
+                records[f"{kind} {moved(subject)}"] = 0
         projects, roles = tuple(map(moved, old.projects)), tuple(map(moved, old.roles))
         snapshot = replace(old, directory=moved(old.directory), records=records, projects=projects, roles=roles)
         options = {name: moved_option(each) if name in _PATH_OPTIONS else each for name, each in self.options.items()}
@@ -149,12 +176,42 @@ def _vars_directories(basedir: str) -> tuple[str, str]:
     return os.path.join(basedir, "group_vars"), os.path.join(basedir, "host_vars")
 
 
+def _outputs(proposal: Proposal) -> set[str]:
+    """Return the files that the plan's tasks make on the controller, and their directories that do not exist yet."""
+    snapshot = proposal.snapshot
+    outputs: set[str] = set()
+    for name, host in proposal.plan.hosts.items():
+        for step in host.steps:
+            for basedir in snapshot.projects:
+                outputs.update(os.path.normpath(path) for path in _written_by(step, name, basedir))
+    parents = {str(parent) for path in outputs for parent in Path(path).parents}
+    return outputs | {parent for parent in parents if not os.path.lexists(parent)}
+
+
+def _written_by(step: Step, host: str, basedir: str) -> Iterator[str]:
+    args = step.arguments or {}
+    if traits_of(step.action).name == "fetch":
+        src, dest = args.get("src"), args.get("dest")
+        if isinstance(src, str) and isinstance(dest, str):
+            with suppress(ActionFailed, TypeError, ValueError):  # the task will fail, or `flat` is not known yet
+                yield str(local_path(basedir, step.delegate or host, src, dest, to_bool(args.get("flat", False))))
+    elif (step.scope or host) == CONTROLLER:
+        if step.verdict is Verdict.ACTION and "creates" in args:
+            yield os.path.join(basedir, str(args.get("chdir", "")), str(args["creates"]))
+        for resource in (*step.managed, *step.outlook.preview):
+            before, after = resource.before or {}, resource.after or {}
+            sets_content = "content" in (*(resource.wanted or ()), *resource.unknown)
+            if resource.id.kind == "path" and (sets_content or before.get("content") != after.get("content")):
+                yield resource.id.identity
+
+
 class RevisionRecorder(Recorder):
     """Records a plan that reads the `snapshot` of a revision in place of the checkout.
 
-    As in the apply of a saved plan, a file of the project that the snapshot lacks is read only if it is older than
-    that. Raises AuthorError if a file that was too large to store has changed.
+    Raises AuthorError if a file that was too large to store has changed.
     """
+
+    reads_revision = True
 
     def __init__(self, snapshot: Snapshot) -> None:
         super().__init__()
@@ -170,4 +227,4 @@ class RevisionRecorder(Recorder):
 
     def _variable(self, name: str) -> str | None:
         value = super()._variable(name)
-        return value if CURRENT.get() in (LIVE, NESTED) else self.records[f"{VARIABLE} {name}"] or value
+        return value if CURRENT.get() in (LIVE, NESTED) else self.records[f"{VARIABLE} {name}"]

@@ -108,7 +108,8 @@ class Commands:
 
     def apply(self) -> JobEnd:
         """Apply the saved plan."""
-        return self._on_hosts(["apply", self._lock_timeout_option, f"{self.scratch}/plan"], self._search_paths)
+        args = ["apply", "--no-revision", self._lock_timeout_option, f"{self.scratch}/plan"]
+        return self._on_hosts(args, self._search_paths)
 
     def destroy(self) -> JobEnd:
         """Remove all resources that the ledger records for the application."""

@@ -51,7 +51,7 @@ async def run(call: ActionCall) -> Result:
     if src.startswith("~"):
         src = await _expand_home(call, src, dest)
     place = call.templar.basedir, call.delegate or call.host, src, dest, args["flat"]
-    target = await _with_controller(call, inputs.on_controller, _local_path, *place)
+    target = await _with_controller(call, inputs.on_controller, local_path, *place)
     incoming = await _with_controller(call, inputs.view().create_on_controller, _IncomingFile, target)
     local_checksum = await _with_controller(call, incoming.stored_digest, "sha1")
     module_args = {"src": src, "dest": dest, "fail_on_missing": args["fail_on_missing"]}
@@ -81,7 +81,7 @@ async def result_if_unchanged(call: ActionCall) -> Result | None:
     if not src or not dest or src.startswith("~"):
         return None
     place = call.templar.basedir, call.delegate or call.host, src, dest, _OPTIONS.check(call.args)["flat"]
-    target = await _with_controller(call, inputs.on_controller, _local_path, *place)
+    target = await _with_controller(call, inputs.on_controller, local_path, *place)
     stored = await _with_controller(call, inputs.view().create_on_controller, _IncomingFile, target)
     if (checksum := await _with_controller(call, stored.stored_digest, "sha1")) is None:
         return None
@@ -130,7 +130,7 @@ async def _describe(call: ActionCall, incoming: _IncomingFile, target: Path, res
     return {**result, "dest": str(target), "md5sum": await _with_controller(call, incoming.stored_digest, "md5")}
 
 
-def _local_path(basedir: str, host: str, src: str, dest: str, flat: bool) -> Path:  # noqa: FBT001  # see `on_controller`
+def local_path(basedir: str, host: str, src: str, dest: str, flat: bool) -> Path:  # noqa: FBT001  # see `on_controller`
     """Return the local file: `dest` itself, `dest/NAME`, or `dest/HOST/PATH`."""
     base = Path(basedir or ".").absolute()
     dest_path = Path(dest).expanduser()
