@@ -9,6 +9,7 @@ from contextlib import closing
 import pytest
 from command_line import CommandLine
 
+from pyplay.plan.snapshot.recorder import MAX_FILE
 from pyplay.recording.controller.revisions import KEPT_REVISIONS
 
 pytestmark = pytest.mark.long
@@ -390,3 +391,30 @@ def test_a_renamed_play_and_renamed_tasks_are_not_reported_as_remaining(site):
     assert site.run("drift").code == 0
     site.apply("one")
     assert "orphan" not in site.said.out.lower()
+
+
+def test_a_command_in_a_loop_remains_only_if_the_newer_revision_ran_it_for_more_items(site):
+    task = "- {name: Open, command: 'echo {{ item }}', loop: PORTS}"
+    site.apply("one", more=task.replace("PORTS", "[22, 80]"))
+    site.apply("two", more=task.replace("PORTS", "[22, 80]"))
+    site.rollback()
+    site.apply("two", more=task.replace("PORTS", "[22, 80, 9100]"))
+    assert "Not rolled back on a, b, c: the task 'Open'." in site.rollback(code=2).out
+    revisions = [run["stored_revision"] for run in json.loads(site.run("runs", "applied", "--json").out)]
+    assert [revision == revisions[0] for revision in revisions] == [True, False, True, False, True]
+
+
+def test_a_host_that_only_the_newer_inventory_has_is_named(site):
+    site.apply("one")
+    site.run.write({"hosts": "d\n" + (site.run.root / "hosts").read_text()})
+    site.apply("two", "--limit", "d")
+    assert "Not rolled back: d, which" in site.rollback(code=2).err
+
+
+def test_a_file_that_was_too_large_to_store_is_not_sent_as_it_is_now(site):
+    task = '- {copy: {src: archive, dest: "{{ f }}.archive"}}'
+    for text in ("one", "two"):
+        (site.run.root / "archive").write_bytes(text.encode().ljust(MAX_FILE + 1))
+        site.apply(text, "--limit", "a", more=task)
+    assert "archive is not stored in the revision" in site.rollback(code=1).err
+    assert site.files["a"] == "two"

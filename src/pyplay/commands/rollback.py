@@ -29,7 +29,7 @@ from pyplay.plan.snapshot.revision import Revision, RevisionRecorder
 from pyplay.planning.controller.apply.revisions import Returning
 from pyplay.recording.controller.opening import check_key, check_workspace
 from pyplay.recording.controller.revisions import Target, default_target, runs_by_stack
-from pyplay.removal.api import FAILED, Reverts
+from pyplay.removal.api import FAILED, Reverts, unknown_hosts_line
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.console import write_err
 from pyplay.run.history_recording.command import CommandRecording
@@ -95,7 +95,13 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         reverts = Reverts(ledger, target, hosts, with_data=own.with_data)
         request = replace(request, limit=HostNames(",".join(hosts)))
         how = Rollback(reads, Returning(run, reverts), is_preview=own.check, earlier=earlier)
-        code = _plan_and_apply(request, how, caller, revision, auto_approve=auto_approve)
+        try:
+            code = _plan_and_apply(request, how, caller, revision, auto_approve=auto_approve)
+        except AuthorError as error:
+            if error.diagnostics[0].code != "empty-limit":
+                raise
+            write_err(one_line(f"{unknown_hosts_line(hosts)} To go further back, name a run.") + "\n")
+            return FAILED
         if code and not own.check:
             _name_pending(ledger, target, hosts)
         return code or (FAILED if reverts.remaining else 0)

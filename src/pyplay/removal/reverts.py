@@ -9,6 +9,8 @@ for certain. The apply has no such task.
 
 from __future__ import annotations
 
+import math
+from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -32,6 +34,7 @@ from pyplay.removal.execute.notifying import read_by_handlers, with_handlers
 from pyplay.removal.execute.outcomes import without_claims
 from pyplay.removal.execute.probing import probe
 from pyplay.removal.execute.remover import Remover
+from pyplay.removal.remaining_files import notes_on, remaining_files
 from pyplay.removal.undo.newer_runs import NewerRuns
 from pyplay.removal.undo.undoing import not_undone
 from pyplay.report.shown import join_names
@@ -98,11 +101,10 @@ class Reverts:
         removals = self._newer.completed(probe(remover, removals, diff=project.options.diff))
         removals = with_handlers(project, {name: host.plays for name, host in hosts.items()}, removals)
         removals = self._with_plays(plan, schedule, with_actions(removals))
-        actions = [each for scope in list(self._newer.scopes) for each in self._newer.actions_in(scope)]
-        applied = AppliedActions(self._ledger, self._target.run.stack, project.secrets.mask)
-        planned.note_renamed([each.claim for each in actions], applied)
-        dropped = not_undone([each for each in actions if planned.lacks_action(each.claim)])
-        self.remaining = [*self._remaining_lines([*not_undone(removals), *dropped]), *self._doubts(plan, project)]
+        dropped = self._dropped_actions(planned, project)
+        files = remaining_files(self._ledger, self._target.run.stack, planned.hosts, removals, lambda _: False)
+        left = self._remaining_lines([*not_undone(removals), *dropped])
+        self.remaining = [*left, *notes_on(files), *self._doubts(plan, project)]
         removals = [*self._with_own_entries(removals), *self._newer.with_observed_files(dropped)]
         keys = {removal.key for removal in removals}
         released = [each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE]
@@ -110,8 +112,19 @@ class Reverts:
         notes = list(self.remaining)
         if any(each.changes for each in removals):
             notes.insert(0, "Each host is reverted in its own batch, after its pre_tasks.")
-        orphans = replace(plan.orphans, removals=tuple(removals), prunes=True, notes=tuple(notes))
+        paths = tuple((machine, file.path) for machine, file in files)
+        orphans = replace(
+            plan.orphans, removals=tuple(removals), prunes=True, notes=tuple(notes), remaining_files=paths
+        )
         return replace(plan, orphans=orphans)
+
+    def _dropped_actions(self, planned: _Planned, project: Project) -> list[Removal]:
+        """Return the actions, such as commands, that only the newer runs have run."""
+        newer = self._newer
+        actions = [each for scope in list(newer.scopes) for each in newer.actions_in(scope)]
+        applied = AppliedActions(self._ledger, self._target.run.stack, project.secrets.mask)
+        planned.note_renamed([each.claim for each in actions], applied)
+        return not_undone([each for each in actions if planned.lacks_action(each.claim, newer.items_run(each.claim))])
 
     def _decided(self, remover: Remover, planned: _Planned) -> Iterator[Removal]:
         newer = self._newer
@@ -211,10 +224,15 @@ class Reverts:
             yield f"Not rolled back: what {join_names(expired)} added, because that undo data has expired."
         unknown = [host for host in self._baselines if not project.inventory.get_host(host) and host not in plan.hosts]
         if unknown:
-            yield f"Not rolled back: {join_names(unknown)}, which the revision's inventory does not have."
+            yield unknown_hosts_line(unknown)
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
         if names := sorted({f"'{step.name}'" for step in steps if step.transfer and step.transfer.source}):
             yield f"Not rolled back: what {join_names(names)} sends, because rsync reads the files as they are now."
+
+
+def unknown_hosts_line(hosts: Sequence[str]) -> str:
+    """Return the line that names the `hosts` which only a newer revision has."""
+    return f"Not rolled back: {join_names(hosts)}, which the revision's inventory does not have."
 
 
 def _is_in(claim: Claim, play: str) -> bool:
@@ -227,7 +245,7 @@ class _Planned:
     def __init__(self, plan: Plan, project: Project) -> None:
         self.hosts = dict(planned_hosts(plan))
         self.resources: dict[Key, list[Resource]] = {}
-        self._items: set[tuple[str, str, str | None]] = set()  # by host, task and loop item; None stands for all items
+        self._items: defaultdict[tuple[str, str], float] = defaultdict(float)  # their number, by host and task
         self._undecided: set[tuple[str, str]] = set()
         self._renamed: dict[tuple[str, str], str] = {}  # the plan's address of an action, by host and newer address
         tasks = project.loader.tasks.values()
@@ -237,7 +255,7 @@ class _Planned:
                 for resource in (*step.managed, *(each for each in step.outlook.preview if not each.implied)):
                     self.resources.setdefault(key_of(name, step, resource), []).append(resource)
                 address = stable_address(step.address)
-                self._items.add((name, address, None if step.item == WHOLE_TASK else step.key))
+                self._items[name, address] += math.inf if step.item == WHOLE_TASK else 1
                 if step.is_uncertain:
                     self._undecided.add((name, address))
         self.scopes: Mapping[str, object] = self.hosts | dict.fromkeys(key.scope for key in self.resources)
@@ -262,12 +280,11 @@ class _Planned:
             if address := by_digest or unmatched.get((claim.host, claim.name)):
                 self._renamed[key] = address
 
-    def lacks_action(self, claim: Claim) -> bool:
-        """Whether only a newer revision runs the action of `claim`."""
+    def lacks_action(self, claim: Claim, items: int) -> bool:
+        """Whether only a newer revision runs the action of `claim`, or runs it for as many loop `items`."""
         address = stable_address(claim.address)
         if claim.host not in self.hosts:
             return False
         if claim.handler:
             return self._tasks.isdisjoint((address, claim.name))
-        addresses = (address, self._renamed.get((claim.host, address), address))
-        return not any((claim.host, each, item) in self._items for each in addresses for item in (claim.item, None))
+        return self._items[claim.host, self._renamed.get((claim.host, address), address)] < items

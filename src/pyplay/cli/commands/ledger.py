@@ -163,7 +163,7 @@ def applied_runs(project: Project, ledger: Ledger) -> list[Document]:
             "stack": run.stack,
             "changed": (run.changed or 0) if run.ended else None,
             "undone": run.undone,
-            "revision": run.revision[:12] or None,
+            "stored_revision": run.revision[:12] or None,
             "rolled_back_to": run.rolls_back_to or None,
             "lock": holders[run.name].id if run.name in holders else None,
         }
@@ -180,8 +180,8 @@ def run_line(run: Document) -> str:
     outcome = "unfinished" if run["changed"] is None else f"{run['changed']} changed"
     if run["lock"]:
         outcome = f"running, holds the lock {run['lock']}"
-    if run["revision"]:
-        outcome += f"  revision {run['revision']}"
+    if run["stored_revision"]:
+        outcome += f"  revision {run['stored_revision']}"
     if run["rolled_back_to"]:
         outcome += f", rollback to {run['rolled_back_to']}"
     return one_line(f"{run['id']}  {run['kind']} {run['stack']}  {run['user']}  {outcome}")

@@ -3,6 +3,9 @@
 The plan cannot evaluate some tasks, so it does not know which files they will read. For an undecided task with
 `src: "conf/{{ name }}.j2"`, this module adds all of `conf/`. A playbook may be located in a home directory, so only the
 usual source directories are included, and only up to a size limit.
+
+A rollback may need the files of any task, so a revision also gets those that the project's text names. No result depends
+on that guess: `replay` refuses a file that was missed and has changed.
 """
 
 # ruff: noqa: PTH111, PTH118, PTH119, PTH120  # paths stay as users wrote them
@@ -101,25 +104,20 @@ class ExtraFiles:
             sources.append(task.loop)
         directories = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path), basedir]
         for name in _strings_in(sources):
-            self._add_named(name.partition(" ")[0] if traits.text == "command" else name, directories)
+            first_word = name.partition(" ")[0] if traits.text == "command" else name
+            for path in _existing(first_word, directories):
+                self.add_tree(path)
 
     def add_named_in_files(self, playbook_dirs: Sequence[str], role_dirs: Sequence[str]) -> None:
-        """Add the files of the project that the recorded playbooks, variables and templates name."""
-        for path, content in records_of(self._records, CONTENT):
-            if isinstance(content, bytes) and path.endswith(_SUFFIXES):
-                directories = [*(each for each in role_dirs if path.startswith(f"{each}/")), *playbook_dirs]
-                for name in _names_in(content):
-                    self._add_named(name.decode(errors="replace"), directories)
-
-    def _add_named(self, name: str, directories: Iterable[str]) -> None:
-        """Add `name` if it is below one of `directories`. For a template or a pattern, add its known directory."""
-        known, *unknown = re.split(r"[{*?\[]", _OWN_DIRECTORY.sub("", name), maxsplit=1)
-        relative = os.path.normpath(os.path.dirname(known) if unknown else known)
-        if not relative.isprintable() or relative.startswith(("/", "~")) or os.path.basename(relative) in (".", ".."):
-            return
-        for directory in directories:
-            path = os.path.normpath(os.path.join(directory, relative))
-            if os.path.lexists(path):
+        """Add the files that the recorded ones name: in a lookup, an `include`, or a task that was not loaded."""
+        for source, content in records_of(self._records, CONTENT):
+            if not (isinstance(content, bytes) and source.endswith(_SUFFIXES)):
+                continue
+            directories = [*(each for each in role_dirs if source.startswith(f"{each}/")), *playbook_dirs]
+            paths = [path for name in _looked_up(content) for path in _existing(name, directories)]
+            for match in _SOURCE.finditer(content):  # a directory may be a whole build, for `synchronize`
+                paths += filter(os.path.isfile, _existing(os.fsdecode(match[1] or match[2]), directories))
+            for path in paths:
                 self.add_tree(path)
 
     def add_tree(self, path: str) -> None:
@@ -167,14 +165,22 @@ def _names_password(content: bytes, position: int) -> bool:
     return _NAMES_A_PASSWORD.search(content[line_start:position]) is not None
 
 
-def _names_in(content: bytes) -> Iterator[bytes]:
-    """Yield the file names in lookups, in a template's `include`, and in the `src` of tasks that were not loaded."""
+def _looked_up(content: bytes) -> Iterator[str]:
+    """Yield the file names in lookups, and in a template's `include`."""
     for match in _FILE_LOOKUP.finditer(content):
         if not _names_password(content, match.start()):
-            names = _QUOTED.findall(match[1] or match[2])
-            yield from (name.lstrip(b"/") for name in names)  # as in `playbook_dir ~ '/conf'`
-    for match in _SOURCE.finditer(content):
-        yield match[1] or match[2]
+            for name in _QUOTED.findall(match[1] or match[2]):
+                yield os.fsdecode(name).lstrip("/")  # as in `playbook_dir ~ '/conf'`
+
+
+def _existing(name: str, directories: Iterable[str]) -> list[str]:
+    """Return the paths of a relative `name` in `directories`. For a template or pattern, use its known directory."""
+    known, *unknown = re.split(r"[{*?\[]", _OWN_DIRECTORY.sub("", name), maxsplit=1)
+    relative = os.path.normpath(os.path.dirname(known) if unknown else known)
+    if relative.startswith(("/", "~")) or os.path.basename(relative) in (".", ".."):
+        return []
+    paths = (os.path.normpath(os.path.join(directory, relative)) for directory in directories)
+    return list(filter(os.path.lexists, paths))
 
 
 def _strings_in(value: Any) -> Iterator[str]:

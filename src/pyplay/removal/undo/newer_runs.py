@@ -6,9 +6,11 @@ count that the revision does not manage: a resource that they have added, or an 
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import moves_since
@@ -34,14 +36,19 @@ class NewerRuns(RunUndo):
 
     def __init__(self, ledger: Ledger, runs: Sequence[RunRecord], baselines: Mapping[str, str]) -> None:
         self.names = [run.name for run in runs if run.name > min(baselines.values())]
-        super().__init__(ledger, self.names[0], self._records(ledger, baselines))
+        changes = list(self._records(ledger, baselines))
+        super().__init__(ledger, self.names[0], changes)
+        actions = (each.entry for each in changes if each.entry.key.kind == ACTION)
+        self._counts = Counter(
+            (each.run, each.claims[0].host, stable_address(each.claims[0].address)) for each in actions
+        )
         self.attribute_only: set[Key] = set()
         self.added: dict[Key, Claim] = {}
         for in_scope in self.scopes.values():
             for key, records in in_scope.items():
-                changes = changes_among(records)
-                if key.kind != ACTION and changes and not changes[-1].is_removal and _may_be_added(changes):
-                    self.added[key] = changes[0].entry.claims[0]
+                own = changes_among(records)
+                if key.kind != ACTION and own and not own[-1].is_removal and _may_be_added(own):
+                    self.added[key] = own[0].entry.claims[0]
 
     def _records(self, ledger: Ledger, baselines: Mapping[str, str]) -> Iterator[ChangeRecord]:
         for name in self.names:
@@ -50,6 +57,10 @@ class NewerRuns(RunUndo):
                 claims = record.entry.last_claims
                 if claims and baselines.get(claims[0].host, name) < name:
                     yield record
+
+    def items_run(self, claim: Claim) -> int:
+        """Return the most loop items for which one of the runs has run the action of `claim`."""
+        return max(1, *(self._counts[name, claim.host, stable_address(claim.address)] for name in self.names))
 
     def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of `scope`, as if the first of the runs had made the changes of all."""
