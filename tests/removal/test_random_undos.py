@@ -316,12 +316,18 @@ def lines_of(host):
     return {str(path.relative_to(host)): (path.stat().st_mode, sorted(path.read_text().splitlines())) for path in files}
 
 
+BREAK = {"name": "Break", "command": "false", "changed_when": False}
+MIGRATE = {"name": "Migrate", "command": "true"}
+
+
 @pytest.mark.parametrize("seed", seeds(range(6), 200))
 def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
-    def apply(tasks, *options, renames=()):
-        pyplay.write(project(tasks, renames))
+    def apply(tasks, *options, renames=(), last=None):
+        files = project(tasks, renames)
+        files["site.yml"] = json.dumps([json.loads(files["site.yml"])[0] | {"tasks": [last] if last else []}])
+        pyplay.write(files)
         done = pyplay("apply", "--auto-approve", *options, "site.yml")
-        assert done.code == 0, done
+        assert done.code == (2 if last == BREAK else 0), done
 
     rng, host = random.Random(f"rollback {seed}"), pyplay.root / "host"
     pyplay.write({f"host/{name}": text for name, text in THEIRS.items()} | {"tree/sub/a": "a", "tree/b": "b"})
@@ -333,9 +339,10 @@ def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
     apply(tasks)
     good, earlier = re.findall(r"\d{8}-\d{6}-\w+", pyplay("runs", "applied").out)[0], state_of(host)
     lines, options = lines_of(host), [rng.choice([(), ("--prune", "--max-prune=0")]) for _ in range(rng.choice([1, 2]))]
-    for each in options:
+    endings = [rng.choice([None, None, BREAK, MIGRATE]) for _ in options]
+    for each, last in zip(options, endings, strict=True):
         tasks = edited(rng, tasks)
-        apply(tasks, *each, renames=draw_renames(rng))
+        apply(tasks, *each, renames=draw_renames(rng), last=last)
     between = state_of(host)
 
     done = pyplay("rollback", good, "--auto-approve")
@@ -347,6 +354,7 @@ def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
         differing -= {name for name in earlier.keys() & after.keys() if re.fullmatch(r"made(/in.)?", name)}
     assert {name for name in differing if not any(f"{host}/{name}" in line for line in named)} == set(), done
     assert done.code == (2 if named else 0), done
+    assert any("Migrate" in line for line in named) == (MIGRATE in endings), done
     if after != between:
         assert state_of(pyplay.root / "running") == after
     assert (drift := pyplay("drift")).code == 0, drift.out
