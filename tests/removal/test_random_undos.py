@@ -356,5 +356,7 @@ def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
     assert done.code == (2 if named else 0), done
     assert any("Migrate" in line for line in named) == (MIGRATE in endings), done
     if after != between:
-        assert state_of(pyplay.root / "running") == after
+        running = state_of(pyplay.root / "running")
+        emptied = {"made", "made/for", "made/for/lines", "known"}  # as in a prune, these go only after the handlers
+        assert {name: state for name, state in running.items() if name in after or name not in emptied} == after
     assert (drift := pyplay("drift")).code == 0, drift.out

@@ -4,8 +4,8 @@ The plan cannot evaluate some tasks, so it does not know which files they will r
 `src: "conf/{{ name }}.j2"`, this module adds all of `conf/`. A playbook may be located in a home directory, so only the
 usual source directories are included, and only up to a size limit.
 
-A rollback may need the files of any task, so a revision also gets those that the project's text names. No result depends
-on that guess: `replay` refuses a file that was missed and has changed.
+A rollback may need the files of any task, so a revision also gets those that the project's text names. No result
+depends on that guess: `replay` refuses a file that was missed and has changed.
 """
 
 # ruff: noqa: PTH111, PTH118, PTH119, PTH120  # paths stay as users wrote them
