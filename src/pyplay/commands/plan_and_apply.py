@@ -187,7 +187,7 @@ def _warn_if_rolled_back(project: Project, basis: Basis) -> None:
     from pyplay.recording.controller.revisions import rolled_back, runs_by_stack  # noqa: PLC0415
 
     with closing(open_ledger(project)) as ledger:
-        runs = runs_by_stack(ledger).get(basis.stack, ())
+        runs = runs_by_stack(ledger).get(basis.stack, [])
         run = rolled_back(runs)
         stored = run and load_revision(ledger, run.revision)
     if not (run and stored and basis.checkout):

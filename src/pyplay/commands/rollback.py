@@ -144,7 +144,7 @@ def _target(ledger: Ledger, settings: Settings, own: RunRequest, name: str | Non
     if not (own.stack or (is_anywhere and len({runs[-1].project for runs in stacks}) == 1)):
         last = ((runs, runs[-1]) for runs in stacks)
         stacks = [runs for runs, run in last if not is_other_project(settings, own, run.project or "", run.directory)]
-    runs = max(stacks, key=lambda runs: runs[-1].name, default=[])
+    runs = max(stacks, key=lambda runs: runs[-1].name) if stacks else ()
     if target := default_target(runs):
         return target
     if not runs:
@@ -209,7 +209,7 @@ def _request(revision: Revision, target: Target, given: Mapping[str, Any], setti
     saved = {**revision.options, **target.run.selection}
     for name in ("private_key", "connection_password_file", "become_password_file"):
         saved[name] = _if_present(saved.get(name))
-    saved["vault_password_file"] = tuple(filter(_if_present, saved["vault_password_file"]))
+    saved["vault_password_file"] = tuple(path for path in saved["vault_password_file"] if _if_present(path))
     saved["extra_vars"] = (*saved["extra_vars"], *given.get("extra_vars", ()))
     request = request_of(saved, {name: value for name, value in given.items() if name not in _NOT_OVERRIDES})
     is_default = not request.stack and default_stack(settings, request.playbooks) == target.run.stack

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.plan.model.steps import Plan
+    from pyplay.plan.model.steps import Plan, Step
     from pyplay.recording.controller.revisions import Target
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -88,7 +88,7 @@ class Reverts:
     def added_to(self, plan: Plan, project: Project, console: Console) -> Plan:
         """Return `plan` with the reverts, which are probed on the hosts. Raises AuthorError."""
         hosts = {
-            name: replace(host, steps=tuple(step for step in host.steps if step.address not in self._markers))
+            name: replace(host, steps=tuple(_unsure(step) for step in host.steps if step.address not in self._markers))
             for name, host in plan.hosts.items()
         }
         plan = replace(plan, hosts=hosts)
@@ -233,6 +233,13 @@ class Reverts:
 def unknown_hosts_line(hosts: Sequence[str]) -> str:
     """Return the line that names the `hosts` which only a newer revision has."""
     return f"Not rolled back: {join_names(hosts)}, which the revision's inventory does not have."
+
+
+def _unsure(step: Step) -> Step:
+    """Return `step`, without relying on the state of its service. A bad release may have left that in a crash loop."""
+    if step.settled and any(resource.id.kind == "service" for resource in step.managed):
+        return replace(step, settled=False, reason="the state of the service during the rollback")
+    return step
 
 
 def _is_in(claim: Claim, play: str) -> bool:
