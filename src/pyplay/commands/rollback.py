@@ -29,7 +29,7 @@ from pyplay.plan.snapshot.revision import Revision, RevisionRecorder
 from pyplay.planning.controller.apply.revisions import Returning
 from pyplay.recording.controller.opening import check_key, check_workspace
 from pyplay.recording.controller.revisions import Target, default_target, runs_by_stack
-from pyplay.removal.api import FAILED, Reverts
+from pyplay.removal.api import FAILED, Reverts, unknown_hosts_line
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.console import write_err
 from pyplay.run.history_recording.command import CommandRecording
@@ -75,14 +75,14 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         revision = _placed(_revision_of(ledger, target), settings, root_of(settings, own), stack)
         hosts = sorted(target.reached_hosts() if name else target.pending_hosts())
         stack.enter_context(chdir(revision.snapshot.directory))
-        reads = _recorder_of(revision)
+        reads = RevisionRecorder(revision.snapshot)
         with reads.installed():
             current = settings.changed(ledger_url=location) if settings.ledger_url else settings
             settings = _settings_of_revision(current)
         caller, request = replace(caller, settings=settings), _request(revision, target, given, settings)
         earlier = None
         if own.limit and hosts:
-            with _recorder_of(revision).installed():
+            with RevisionRecorder(revision.snapshot).installed():
                 earlier, _ = open_quietly(request, caller)
                 selected = select_names(earlier.inventory, ["all", "localhost"], limit=own.limit)
             hosts = sorted(set(hosts).intersection(selected))
@@ -95,7 +95,13 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         reverts = Reverts(ledger, target, hosts, with_data=own.with_data)
         request = replace(request, limit=HostNames(",".join(hosts)))
         how = Rollback(reads, Returning(run, reverts), is_preview=own.check, earlier=earlier)
-        code = _plan_and_apply(request, how, caller, revision, auto_approve=auto_approve)
+        try:
+            code = _plan_and_apply(request, how, caller, revision, auto_approve=auto_approve)
+        except AuthorError as error:
+            if error.diagnostics[0].code != "empty-limit":
+                raise
+            write_err(one_line(f"{unknown_hosts_line(hosts)} To go further back, name a run.") + "\n")
+            return FAILED
         if code and not own.check:
             _name_pending(ledger, target, hosts)
         return code or (FAILED if reverts.remaining else 0)
@@ -138,7 +144,7 @@ def _target(ledger: Ledger, settings: Settings, own: RunRequest, name: str | Non
     if not (own.stack or (is_anywhere and len({runs[-1].project for runs in stacks}) == 1)):
         last = ((runs, runs[-1]) for runs in stacks)
         stacks = [runs for runs, run in last if not is_other_project(settings, own, run.project or "", run.directory)]
-    runs = max(stacks, key=lambda runs: runs[-1].name, default=[])
+    runs = max(stacks, key=lambda runs: runs[-1].name) if stacks else ()
     if target := default_target(runs):
         return target
     if not runs:
@@ -185,15 +191,6 @@ def _remove_if_empty(directory: Path) -> None:
         directory.rmdir()
 
 
-def _recorder_of(revision: Revision) -> RevisionRecorder:
-    try:
-        return RevisionRecorder(revision.snapshot)
-    except AuthorError as error:
-        message = str(error.diagnostics[0].message).partition(" is too large")[0]
-        hint = "restore that file as it was in the revision"
-        raise AuthorError.of("plan-source", f"{message} was too large to store, and has changed", help=hint) from error
-
-
 def _settings_of_revision(current: Settings) -> Settings:
     """Return the revision's settings, with the `current` ledger, and with password files that exist."""
     old = load_settings(inputs.environ(), inputs.getcwd())
@@ -212,7 +209,7 @@ def _request(revision: Revision, target: Target, given: Mapping[str, Any], setti
     saved = {**revision.options, **target.run.selection}
     for name in ("private_key", "connection_password_file", "become_password_file"):
         saved[name] = _if_present(saved.get(name))
-    saved["vault_password_file"] = tuple(filter(_if_present, saved["vault_password_file"]))
+    saved["vault_password_file"] = tuple(path for path in saved["vault_password_file"] if _if_present(path))
     saved["extra_vars"] = (*saved["extra_vars"], *given.get("extra_vars", ()))
     request = request_of(saved, {name: value for name, value in given.items() if name not in _NOT_OVERRIDES})
     is_default = not request.stack and default_stack(settings, request.playbooks) == target.run.stack

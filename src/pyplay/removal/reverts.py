@@ -9,6 +9,8 @@ for certain. The apply has no such task.
 
 from __future__ import annotations
 
+import math
+from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -20,6 +22,7 @@ from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.removals import Disposition, Removal, by_machine
 from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import WHOLE_TASK
+from pyplay.recording.controller.applied_actions import AppliedActions, is_action
 from pyplay.recording.controller.hosts import resolve_intents
 from pyplay.recording.controller.revisions import runs_by_stack
 from pyplay.recording.worker.protection import check_removals
@@ -31,6 +34,7 @@ from pyplay.removal.execute.notifying import read_by_handlers, with_handlers
 from pyplay.removal.execute.outcomes import without_claims
 from pyplay.removal.execute.probing import probe
 from pyplay.removal.execute.remover import Remover
+from pyplay.removal.remaining_files import notes_on, remaining_files
 from pyplay.removal.undo.newer_runs import NewerRuns
 from pyplay.removal.undo.undoing import not_undone
 from pyplay.report.shown import join_names
@@ -41,7 +45,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.plan.model.steps import Plan
+    from pyplay.plan.model.steps import Plan, Step
     from pyplay.recording.controller.revisions import Target
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -84,7 +88,7 @@ class Reverts:
     def added_to(self, plan: Plan, project: Project, console: Console) -> Plan:
         """Return `plan` with the reverts, which are probed on the hosts. Raises AuthorError."""
         hosts = {
-            name: replace(host, steps=tuple(step for step in host.steps if step.address not in self._markers))
+            name: replace(host, steps=tuple(_unsure(step) for step in host.steps if step.address not in self._markers))
             for name, host in plan.hosts.items()
         }
         plan = replace(plan, hosts=hosts)
@@ -97,18 +101,30 @@ class Reverts:
         removals = self._newer.completed(probe(remover, removals, diff=project.options.diff))
         removals = with_handlers(project, {name: host.plays for name, host in hosts.items()}, removals)
         removals = self._with_plays(plan, schedule, with_actions(removals))
-        actions = (each for scope in list(self._newer.scopes) for each in self._newer.actions_in(scope))
-        dropped = not_undone([each for each in actions if planned.lacks_action(each.claim)])
-        self.remaining = [*self._remaining_lines([*not_undone(removals), *dropped]), *self._doubts(plan, project)]
+        dropped = self._dropped_actions(planned, project)
+        files = remaining_files(self._ledger, self._target.run.stack, planned.hosts, removals, lambda _: False)
+        left = self._remaining_lines([*not_undone(removals), *dropped])
+        self.remaining = [*left, *notes_on(files), *self._doubts(plan, project)]
         removals = [*self._with_own_entries(removals), *self._newer.with_observed_files(dropped)]
         keys = {removal.key for removal in removals}
         released = [each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE]
         removals += (each for each in (*released, *self._only_found(planned)) if each.key not in keys)
-        notes = ["Each host is reverted in its own batch, after its pre_tasks."] * any(
-            each.changes for each in removals
+        notes = list(self.remaining)
+        if any(each.changes for each in removals):
+            notes.insert(0, "Each host is reverted in its own batch, after its pre_tasks.")
+        paths = tuple((machine, file.path) for machine, file in files)
+        orphans = replace(
+            plan.orphans, removals=tuple(removals), prunes=True, notes=tuple(notes), remaining_files=paths
         )
-        orphans = replace(plan.orphans, removals=tuple(removals), prunes=True, notes=(*notes, *self.remaining))
         return replace(plan, orphans=orphans)
+
+    def _dropped_actions(self, planned: _Planned, project: Project) -> list[Removal]:
+        """Return the actions, such as commands, that only the newer runs have run."""
+        newer = self._newer
+        actions = [each for scope in list(newer.scopes) for each in newer.actions_in(scope)]
+        applied = AppliedActions(self._ledger, self._target.run.stack, project.secrets.mask)
+        planned.note_renamed([each.claim for each in actions], applied)
+        return not_undone([each for each in actions if planned.lacks_action(each.claim, newer.items_run(each.claim))])
 
     def _decided(self, remover: Remover, planned: _Planned) -> Iterator[Removal]:
         newer = self._newer
@@ -165,7 +181,8 @@ class Reverts:
                     for key in (each.key for each in group if graph.waits_for(each)):
                         if plays[key] in order[: order.index(play) + 1]:
                             plays[key] = play
-                            self.late.update([key] * is_late)
+                            if is_late:
+                                self.late.add(key)
         return [replace(removal, rolling_play=plays.get(removal.key, "")) for removal in removals]
 
     def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
@@ -207,10 +224,22 @@ class Reverts:
             yield f"Not rolled back: what {join_names(expired)} added, because that undo data has expired."
         unknown = [host for host in self._baselines if not project.inventory.get_host(host) and host not in plan.hosts]
         if unknown:
-            yield f"Not rolled back: {join_names(unknown)}, which the revision's inventory does not have."
+            yield unknown_hosts_line(unknown)
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
         if names := sorted({f"'{step.name}'" for step in steps if step.transfer and step.transfer.source}):
             yield f"Not rolled back: what {join_names(names)} sends, because rsync reads the files as they are now."
+
+
+def unknown_hosts_line(hosts: Sequence[str]) -> str:
+    """Return the line that names the `hosts` which only a newer revision has."""
+    return f"Not rolled back: {join_names(hosts)}, which the revision's inventory does not have."
+
+
+def _unsure(step: Step) -> Step:
+    """Return `step`, without relying on the state of its service. A bad release may have left that in a crash loop."""
+    if step.settled and any(resource.id.kind == "service" for resource in step.managed):
+        return replace(step, settled=False, reason="the state of the service during the rollback")
+    return step
 
 
 def _is_in(claim: Claim, play: str) -> bool:
@@ -223,15 +252,17 @@ class _Planned:
     def __init__(self, plan: Plan, project: Project) -> None:
         self.hosts = dict(planned_hosts(plan))
         self.resources: dict[Key, list[Resource]] = {}
-        self._items: set[tuple[str, str, str | None]] = set()  # by host, task and loop item; None stands for all items
+        self._items: defaultdict[tuple[str, str], float] = defaultdict(float)  # their number, by host and task
         self._undecided: set[tuple[str, str]] = set()
-        self._handlers = {stable_address(task.address) for task in project.loader.tasks.values()}
+        self._renamed: dict[tuple[str, str], str] = {}  # the plan's address of an action, by host and newer address
+        tasks = project.loader.tasks.values()
+        self._tasks = {each for task in tasks for each in (stable_address(task.address), task.name) if each}
         for name, host in self.hosts.items():
             for step in host.steps:
                 for resource in (*step.managed, *(each for each in step.outlook.preview if not each.implied)):
                     self.resources.setdefault(key_of(name, step, resource), []).append(resource)
                 address = stable_address(step.address)
-                self._items.add((name, address, None if step.item == WHOLE_TASK else step.key))
+                self._items[name, address] += math.inf if step.item == WHOLE_TASK else 1
                 if step.is_uncertain:
                     self._undecided.add((name, address))
         self.scopes: Mapping[str, object] = self.hosts | dict.fromkeys(key.scope for key in self.resources)
@@ -240,10 +271,27 @@ class _Planned:
         """Whether the plan cannot tell what the task of `claim`, or the include around it, manages."""
         return any((claim.host, stable_address(each)) in self._undecided for each in Address(claim.address).lineage())
 
-    def lacks_action(self, claim: Claim) -> bool:
-        """Whether only a newer revision runs the action of `claim`."""
+    def note_renamed(self, claims: Sequence[Claim], applied: AppliedActions) -> None:
+        """Find the actions of `claims` that the plan has at another address, with the same name or arguments."""
+        addresses = {(claim.host, stable_address(claim.address)) for claim in claims}
+        recorded = applied.by_host()
+        digests = {(host, action.address): action.digest for host in recorded for action in recorded[host]}
+        unmatched: dict[tuple[str, str], str] = {}  # the addresses of planned actions, by host and by name or digest
+        for name, host in self.hosts.items():
+            for action in applied.actions_of(filter(is_action, host.steps)):
+                if (name, action.address) not in addresses:
+                    unmatched |= {(name, each): action.address for each in (action.name, action.digest) if each}
+        for claim in claims:
+            key = claim.host, stable_address(claim.address)
+            by_digest = unmatched.get((claim.host, digests.get(key, "")))
+            if address := by_digest or unmatched.get((claim.host, claim.name)):
+                self._renamed[key] = address
+
+    def lacks_action(self, claim: Claim, items: int) -> bool:
+        """Whether only a newer revision runs the action of `claim`, or runs it for as many loop `items`."""
         address = stable_address(claim.address)
+        if claim.host not in self.hosts:
+            return False
         if claim.handler:
-            return claim.host in self.hosts and address not in self._handlers
-        is_run = any((claim.host, address, item) in self._items for item in (claim.item, None))
-        return claim.host in self.hosts and not is_run
+            return self._tasks.isdisjoint((address, claim.name))
+        return self._items[claim.host, self._renamed.get((claim.host, address), address)] < items
