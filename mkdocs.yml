@@ -20,6 +20,7 @@ markdown_extensions:
   - toc: {permalink: true}
 nav:
   - Home: index.md
+  - Concepts: concepts.md
   - Tutorial: tutorial/index.md
   - Guides:
       - Migrate a project:
