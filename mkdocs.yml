@@ -102,12 +102,16 @@ nav:
       - internals/code-paths.md
       - internals/adding.md
       - internals/testing.md
+      - internals/evidence.md
       - internals/releasing.md
       - internals/glossary.md
       - internals/scheduler.md
       - internals/workers.md
       - internals/runner.md
       - internals/templating.md
+      - internals/plans.md
+      - internals/ledger.md
+      - internals/hand-over.md
       - internals/defences.md
       - internals/optimizations.md
       - internals/assumptions.md
