@@ -78,6 +78,7 @@ nav:
       - reference/plugin-compatibility.md
       - reference/resume.md
       - reference/resources.md
+      - reference/rollback.md
       - reference/removals.md
       - reference/lifecycle.md
       - reference/ledger.md
