@@ -20,6 +20,7 @@ markdown_extensions:
   - toc: {permalink: true}
 nav:
   - Home: index.md
+  - Concepts: concepts.md
   - Tutorial: tutorial/index.md
   - Guides:
       - Migrate a project:
@@ -77,6 +78,7 @@ nav:
       - reference/plugin-compatibility.md
       - reference/resume.md
       - reference/resources.md
+      - reference/rollback.md
       - reference/removals.md
       - reference/lifecycle.md
       - reference/ledger.md
@@ -101,12 +103,16 @@ nav:
       - internals/code-paths.md
       - internals/adding.md
       - internals/testing.md
+      - internals/evidence.md
       - internals/releasing.md
       - internals/glossary.md
       - internals/scheduler.md
       - internals/workers.md
       - internals/runner.md
       - internals/templating.md
+      - internals/plans.md
+      - internals/ledger.md
+      - internals/hand-over.md
       - internals/defences.md
       - internals/optimizations.md
       - internals/assumptions.md
