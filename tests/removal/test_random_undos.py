@@ -320,7 +320,7 @@ BREAK = {"name": "Break", "command": "false", "changed_when": False}
 MIGRATE = {"name": "Migrate", "command": "true"}
 
 
-@pytest.mark.parametrize("seed", seeds(range(6), 200))
+@pytest.mark.parametrize("seed", seeds([*range(6), 80001, 80008], 200))
 def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
     def apply(tasks, *options, renames=(), last=None):
         files = project(tasks, renames)
@@ -344,6 +344,8 @@ def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
         tasks = edited(rng, tasks)
         apply(tasks, *each, renames=draw_renames(rng), last=last)
     between = state_of(host)
+    pyplay.write({"tree/sub/a": "newer"})  # the checkout no longer has the earlier archives
+    pack(pyplay.root)
 
     done = pyplay("rollback", good, "--auto-approve")
     pyplay.write({"output": done.out + done.err})  # for whoever looks into a failure

@@ -418,3 +418,13 @@ def test_a_file_that_was_too_large_to_store_is_not_sent_as_it_is_now(site):
         site.apply(text, "--limit", "a", more=task)
     assert "archive is not stored in the revision" in site.rollback(code=1).err
     assert site.files["a"] == "two"
+
+
+def test_a_file_that_the_newer_revision_deleted_is_restored(site):
+    (site.top / "a.theirs").write_text("x")
+    site.apply("one")
+    good = site.files
+    site.apply("two", more='- {file: {path: "{{ f }}.theirs", state: absent}}')
+    said = site.rollback().out
+    assert (site.files, site.run("drift").code) == (good, 0)
+    assert ("Reverted on a" in said, "Orphans" in said, "pyplay undo" in said) == (True, False, False)

@@ -1,5 +1,7 @@
 """A rollback on a real host: a package's version, an account, and a drop-in that keeps a service from starting."""
 
+import os
+
 import pytest
 
 pytestmark = pytest.mark.lab
@@ -39,3 +41,23 @@ def test_a_rollback_restores_the_version_and_removes_what_was_added(lab) -> None
     assert lab.exec("h3", STATE) != before
     pyplay("rollback")
     assert lab.exec("h3", STATE) == before
+
+
+@pytest.mark.parametrize("first", ["start", "stop"])
+def test_a_service_that_keeps_crashing_does_not_stop_the_rollback(lab, first) -> None:
+    def apply(text: str, more: str) -> None:
+        configure = f"- {{name: Configure, copy: {{dest: /etc/demo.conf, content: {text}}}, notify: Restart}}"
+        flip = f"    - {{debug: {{msg: \"{{{{ lookup('pipe', 'sh {lab.directory}/flip') }}}}\"}}}}\n  handlers:"
+        lab.write("site.yml", SITE.replace("# more", configure + more).replace("  handlers:", flip))
+        assert lab.pyplay("apply", "-i", lab.inventory(hosts="h3"), "site.yml", "--auto-approve").code == 0
+
+    lab("reset", "h3")
+    lab.write("flip", "")
+    apply("one", "")
+    apply("two", "\n    - {copy: {dest: /etc/demo.more, content: x}}" if first == "stop" else "")
+    # The lookup changes the service's state at the end of the plan, and only then.
+    lab.exec("h3", f"systemctl {first} demo", check=True)
+    other = "stop" if first == "start" else "start"
+    lab.write("flip", f": >{lab.directory}/flip; {os.environ['PYPLAY_LAB']} exec h3 -- systemctl {other} demo")
+    run = lab.pyplay("rollback", "--auto-approve")
+    assert (run.code, lab.exec("h3", "cat /etc/demo.conf; systemctl is-active demo")) == (0, "oneactive\n"), run.out

@@ -230,7 +230,7 @@ def plan_and_apply(
         output = console.output
         if select_reporters(project.settings.stdout_callback, ()).stdout in MACHINE_READABLE:
             output = output.on_stderr()
-        PlanText(output).write(proposal.document)
+        PlanText(output).write({**proposal.document, "rollback": rollback is not None})
         if is_preview:
             return _preview_code(proposal.plan)
         if proposal.plan.has_work and not request.auto_approve:
@@ -348,6 +348,7 @@ def carry_out(
         no_refresh=run.no_refresh,
         planned_at=proposal.snapshot.began.timestamp(),
         is_saved=bool(proposal.fingerprint),
+        is_rollback=returning is not None,
     )
     opening = partial(open_project, run, replace(caller, is_brief=True), earlier=earlier)
     with reopened(proposal, opening) as (project, console), console.reporting():

@@ -82,7 +82,9 @@ def prune(
     if remover.code or (tasks.code and not tasks.failed_handlers):
         if orphans.has_work:
             cause = "not all tasks were applied" if tasks.code else "the prune of a batch failed"
-            remover.print_line(f"Nothing {'more ' if remover.done else ''}was pruned, because {cause}.")
+            remover.print_line(
+                f"Nothing {'more ' if remover.done else ''}was {_verb(remover).lower()}, because {cause}."
+            )
             name_suspects(remover, orphans.removals, tasks.failed, recording.run)
         code = tasks.code
     else:
@@ -90,8 +92,8 @@ def prune(
     if not (code or remover.code):
         forget_files(remover.ledger, set(orphans.remaining_files))
     if remover.done or remover.has_run:
-        remover.print_line(f"Pruned: {remover.totals}.")
-    if remover.done and not (remover.guard and remover.guard.locked_out):
+        remover.print_line(f"{_verb(remover)}: {remover.totals}.")
+    if remover.done and not (remover.is_rollback or (remover.guard and remover.guard.locked_out)):
         is_rolling = any(removal.rolling_play or removal.notifications.pending for removal in remover.done)
         command = undo_command(remover.project.request, recording.run, drains=is_rolling)
         remover.print_line(f"To undo: {command}")
@@ -186,8 +188,13 @@ def prune_batch(
     keep_work_of(done)
     store.save()
     for host in dict.fromkeys(removal.claim.host for removal in done):
-        names = [describe(each.entry) for each in done if each.claim.host == host and not each.is_implied]
-        remover.print_line(f"Pruned on {host}: {join_names(names)}.")
+        own = [each for each in done if each.claim.host == host]
+        named = [each for each in own if not each.is_implied] or own
+        remover.print_line(f"{_verb(remover)} on {host}: {join_names([describe(each.entry) for each in named])}.")
+
+
+def _verb(remover: Remover) -> str:
+    return "Reverted" if remover.is_rollback else "Pruned"
 
 
 def remove_old_resources(remover: Remover, recording: Recording, removals: Sequence[Removal]) -> None:
@@ -308,8 +315,8 @@ def _first_wanted_again(
 
 def _has_changed(removal: Removal, current: LedgerEntry | None, run: str) -> bool:
     """Whether the ledger's `current` entry no longer justifies the planned `removal`."""
-    if current is None:  # the ledger never had the group of a user who existed before
-        return not (removal.existing and removal.is_implied)
+    if current is None:  # the ledger lacks the group of a user who existed before, and may lack what was deleted
+        return not (removal.returns or (removal.existing and removal.is_implied))
     if removal.revoked:  # a user who stays, and only leaves some groups
         return not is_still_revoked(removal, current, run)
     return (current.last_claims, current.ownership) != (removal.entry.claims, removal.entry.ownership)

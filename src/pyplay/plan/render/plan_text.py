@@ -53,7 +53,7 @@ class PlanText:
     def write_paragraphs(self, document: JsonObject) -> list[str]:
         """Write the plan without its overview and the lines that sum it up, and return the latter."""
         orphans = {**document["orphans"], "host_groups": document.get("host_groups", {})}
-        heading = "" if document.get("destroy") else "Orphans on "
+        heading = "" if document.get("destroy") else f"{_removals_title(document)} on "
         write_removals(self._output, orphans, heading, is_probed=orphans["prunes"], has_causes=True)
         sections = Sections(self._output, document)
         self._write_hosts(sections, document["groups"])
@@ -137,7 +137,9 @@ def _totals_line(document: JsonObject) -> str:
     remarks = f" Not planned: {left_out}." if left_out else ""
     prunes = document["orphans"]["prunes"]
     if orphans := totals_text(document["orphans"], is_probed=prunes):
-        remarks += f" Orphans: {orphans}." if prunes else f" Orphans, if you add --prune: {orphans}."
+        remarks += (
+            f" {_removals_title(document)}: {orphans}." if prunes else f" Orphans, if you add --prune: {orphans}."
+        )
     if not document["has_work"] and not host_counts[_PARTLY_REACHED]:
         return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{remarks}"
     changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name])
@@ -220,3 +222,7 @@ def _advice_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
         tasks = one_line(", ".join(f"'{name}'" for name in dict.fromkeys(deciding_tasks)))
         yield f"The plan would be more complete if it could run {tasks}."
         yield "If such a task is read-only, set `check_mode: false` and `changed_when: false` on it."
+
+
+def _removals_title(document: JsonObject) -> str:
+    return "Reverts" if document.get("rollback") else "Orphans"

@@ -445,7 +445,9 @@ class RemovalCall:
             if not saved:
                 return [*outcomes, outcome_of(answers[0])]
             answered = zip(removals[len(outcomes) :], saved, strict=False)
-            changes = [(each, change_in(answer, each)) for each, answer in answered if answer["status"] == Status.DONE]
+            # A rollback also restores what a newer revision has deleted. That destroys nothing.
+            done = ((each, answer) for each, answer in answered if answer["status"] == Status.DONE and not each.returns)
+            changes = [(each, change_in(answer, each)) for each, answer in done]
             save_changes(self._ledger, self._run, route, changes)
             outcomes += await self._remove_by_undo_module(remote, rest[: len(saved)])
         return outcomes

@@ -86,7 +86,10 @@ class Remover:
         has_run: Whether `as_run` has been called.
         waiting_hosts: The hosts whose handlers are still pending.
         open_play: During a batch, the play whose workers make the calls.
+        is_rollback: Whether the removals are the reverts of a rollback, and not a prune.
     """
+
+    is_rollback = False
 
     def __init__(
         self,

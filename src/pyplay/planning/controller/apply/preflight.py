@@ -58,6 +58,7 @@ class FirstCheck:
     def __init__(self, plan: Plan, options: ApplyOptions) -> None:
         self._plan = plan
         self._no_refresh = options.no_refresh  # omit the settled steps that change nothing
+        self._is_rollback = options.is_rollback
         self._machine_ids = _machine_ids(plan)
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting: dict[str, set[str]] = {}
@@ -158,12 +159,14 @@ class FirstCheck:
         left_out = {(machine, ALL_TRANSFERS) for machine, effects in effects_by_machine.items() if effects}
         if self._has_begun:
             left_out.add((host, BUILT_TRANSFERS))
-        if self._handled or self._effects:
+        if self._handled or self._effects or self._is_rollback:
             for step, _call, resource in observations_of(self._plan.hosts[host], no_refresh=self._no_refresh):
                 machine = step.scope or host
                 effects = effects_by_machine.get(machine)
                 scope = resource.endpoint or self._machine_id(machine)
-                if (scope, resource.id) in self._handled or (effects and effects.may_affect(resource)):
+                # A bad release may have left a service in a crash loop, so that each reading finds another state.
+                may_crash = self._is_rollback and resource.id.kind == "service"
+                if may_crash or (scope, resource.id) in self._handled or (effects and effects.may_affect(resource)):
                     left_out.add((machine, resource.id))
         return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out), self._has_begun)
 

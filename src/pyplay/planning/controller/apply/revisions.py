@@ -116,6 +116,7 @@ class RollbackRemovals(Removals):
         self._pruner = Remover(
             apply.project, apply.console, self.recording.ledger, apply.guard, self._reverts.entry_after
         )
+        self._pruner.is_rollback = True
         self._batches = _BatchReverts(observer, apply, self._pruner, self.recording)
         self._batches.late = self._reverts.late
         return self._batches

@@ -333,7 +333,9 @@ class ComparisonRun:
 
     async def _probe_again(self, observation: Observation) -> Mapping[ResourceId, Resource]:
         """Repeat the planned call in check mode, and return its resources. There are none if it fails."""
-        args = {name: value for name, value in observation.call.args.items() if name != SENT_FILES}
+        args = dict(observation.call.args)
+        if SENT_FILES in args:  # without them, a local module would read the checkout instead of the plan's files
+            return {}
         environment = self._task_of(observation.step).environment
         if ENVIRONMENT in args:
             environment = (args.pop(ENVIRONMENT),)

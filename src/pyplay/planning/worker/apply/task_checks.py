@@ -45,6 +45,7 @@ class ApplyOptions:
         no_refresh: Skip settled steps that change nothing, instead of checking them on the host again.
         planned_at: When the plan was made, in seconds since the epoch.
         is_saved: The plan comes from a file, so its machines may have been rebuilt since it was made.
+        is_rollback: The plan is that of a rollback, so its hosts may have services that keep crashing.
     """
 
     strict: bool = False
@@ -53,6 +54,7 @@ class ApplyOptions:
     no_refresh: bool = False
     planned_at: float = 0
     is_saved: bool = False
+    is_rollback: bool = False
 
 
 CAUSED_BY_PLAYBOOK = "the playbook itself caused this difference, but --strict allows only planned changes"
