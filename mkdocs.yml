@@ -92,7 +92,6 @@ nav:
       - reference/graph.md
       - reference/install.md
       - reference/mirror.md
-      - reference/mirror-protocol.md
       - reference/limits.md
       - reference/security.md
       - reference/reliability.md
@@ -104,6 +103,8 @@ nav:
       - internals/adding.md
       - internals/testing.md
       - internals/evidence.md
+      - internals/host-matrices.md
+      - internals/minor-differences.md
       - internals/releasing.md
       - internals/glossary.md
       - internals/scheduler.md
@@ -113,6 +114,7 @@ nav:
       - internals/plans.md
       - internals/ledger.md
       - internals/hand-over.md
+      - internals/mirror-protocol.md
       - internals/defences.md
       - internals/optimizations.md
       - internals/assumptions.md

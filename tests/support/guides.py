@@ -17,8 +17,10 @@ _PROMPT = re.compile(r"^\S+@\S+ \(\d+\)\[f:\d+\][$#] (.*\n)", re.MULTILINE)
 
 
 def differences():
-    """Return the text of the page that lists the differences from ansible-core."""
-    return (Path(__file__).parents[2] / "docs/reference/differences.md").read_text("utf-8")
+    """Return the text of the pages that list the differences from ansible-core."""
+    docs = Path(__file__).parents[2] / "docs"
+    pages = "reference/differences.md", "internals/minor-differences.md"
+    return "".join((docs / page).read_text("utf-8") for page in pages)
 
 
 def run_examples(page, directory, environ):

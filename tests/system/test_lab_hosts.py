@@ -1,4 +1,4 @@
-"""The second matrix of `docs/reference/tested-hosts.md`: unusual hosts, and every way of becoming another user on them."""
+"""The second matrix of `docs/internals/host-matrices.md`: unusual hosts, and every way of becoming another user on them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from hosts import IS_DEBIAN_13
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-DOCS = Path(__file__).parents[2] / "docs/reference/tested-hosts.md"
+DOCS = Path(__file__).parents[2] / "docs/internals/host-matrices.md"
 HOST, ADDRESS, PORT = "h3", "198.18.0.13", 2223
 WORKS = "works"
 

@@ -1,6 +1,6 @@
 """One everyday playbook on hosts of many shapes. pyplay and ansible-core must both leave what `RESULTS` and `STATE` say.
 
-This is the table "Shapes of hosts" of `docs/reference/tested-hosts.md`. Each run gets a freshly booted host.
+This is the table "Shapes of hosts" of `docs/internals/host-matrices.md`. Each run gets a freshly booted host.
 """
 
 import io
@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 PROJECT = Path(__file__).with_name("odd_hosts")
-DOCS = Path(__file__).parents[2] / "docs/reference/tested-hosts.md"
+DOCS = Path(__file__).parents[2] / "docs/internals/host-matrices.md"
 HOST = "odd1"
 
 

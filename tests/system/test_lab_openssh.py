@@ -1,4 +1,4 @@
-"""The matrix of `docs/reference/tested-hosts.md`: which options and hosts work with asyncssh, need ssh, or are unsupported."""
+"""The matrix of `docs/internals/host-matrices.md`: which options and hosts work with asyncssh, need ssh, or are unsupported."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import pytest
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-DOCS = Path(__file__).parents[2] / "docs/reference/tested-hosts.md"
+DOCS = Path(__file__).parents[2] / "docs/internals/host-matrices.md"
 PORT = 2222
 ID = "- hosts: h1\n  gather_facts: false\n  tasks:\n  - {{command: {command}, register: r, changed_when: false{more}}}\n  - debug: {{msg: 'said {{{{ r.stdout }}}}'}}\n"
 ASYNCSSH, SSH = "asyncssh", "ssh"

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pyplay.galaxy.mirror.documents import index_document, packages_document, read_index, read_packages
 
-DOCUMENT = Path(__file__).parents[3] / "docs/reference/mirror-protocol.md"
+DOCUMENT = Path(__file__).parents[3] / "docs/internals/mirror-protocol.md"
 
 
 def test_the_examples_are_read_and_written_unchanged() -> None:
