@@ -140,7 +140,7 @@ PLACES = [
           "test_leftovers_of_killed_runs_are_removed_even_if_nothing_is_unpacked"),
     Place("resources, by prune, undo and destroy", OURS,
           "remote/module_utils/undo/context.py remote/module_utils/undo/parts.py remote/module_utils/undo/paths.py "
-          "remote/module_utils/resources/sysctl.py",
+          "remote/module_utils/undo/units.py remote/module_utils/resources/sysctl.py",
           "test_prune_undo_and_destroy"),
     Place("0.8.0's record of an account's files, once they are restored", OURS, "remote/module_utils/kept_files.py",
           "test_files_that_0_8_0_reassigned_are_restored"),
@@ -217,6 +217,7 @@ PLACES = [
     Place("checkpoints that are used, obsolete or expired, and pending handlers that have run", OURS,
           "run/resume/checkpoint.py run/resume/checkpoint_files.py run/pending_work/files.py run/resume/progress_log.py",
           "test_checkpoints_expire_and_yield_to_a_successful_run"),
+    Place("the directories that a rollback without a checkout has made", SCRATCH, "commands/rollback.py"),
     Place("a playset's snapshots", OURS, "playset/snapshots.py", remove_snapshots),
     Place("a playset's old logs and git mirrors", OURS, "playset/sync/syncer.py", "test_only_old_and_unused_files_are_cleaned_up"),
     Place(".gitignore beside a new ledger", OURS, "ledger/store/sqlite.py", create_a_ledger),

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from pyplay.plan.model.records import Proposal
     from pyplay.plan.model.steps import Basis, Plan
     from pyplay.plan.snapshot.recorder import Recorder
-    from pyplay.planning.controller.apply.revisions import Returning, Supplied
+    from pyplay.planning.controller.apply.progress import Returning, Supplied
     from pyplay.planning.controller.apply.stale_plan import EarlyLocks
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -387,7 +387,7 @@ def carry_out(
 def _supplied(proposal: Proposal, project: Project) -> Supplied | None:
     """Return the revision of an apply that has a ledger."""
     from pyplay.plan.snapshot.revision import Revision  # noqa: PLC0415
-    from pyplay.planning.controller.apply.revisions import Supplied  # noqa: PLC0415
+    from pyplay.planning.controller.apply.progress import Supplied  # noqa: PLC0415
 
     basis = proposal.plan.ledger
     if basis is None or basis.checkout is None:

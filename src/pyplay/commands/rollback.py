@@ -26,7 +26,7 @@ from pyplay.plan.file.overrides import absolute_options, request_of
 from pyplay.plan.model.snapshot import STAT
 from pyplay.plan.render.approval import check_can_ask
 from pyplay.plan.snapshot.revision import Revision, RevisionRecorder
-from pyplay.planning.controller.apply.revisions import Returning
+from pyplay.planning.controller.apply.progress import Returning
 from pyplay.recording.controller.opening import check_key, check_workspace
 from pyplay.recording.controller.revisions import Target, default_target, runs_by_stack
 from pyplay.removal.api import FAILED, Reverts, unknown_hosts_line

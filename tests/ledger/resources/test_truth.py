@@ -87,7 +87,7 @@ class TestApply:
     @pytest.mark.parametrize("case", rows(playbooks()))
     def test_an_apply_does_what_was_planned(self, machine: Machine, tmp_path: Path) -> None:
         project = Project(machine, tmp_path)
-        assert_true(machine, planned(machine, project), project.changed("apply", "x.plan"))
+        assert_true(machine, planned(machine, project), project.changed("apply", "x.plan", "-v"))
         if machine.case.get("converges"):
             assert [(step["verdict"], step["settled"]) for step in project.plan().values()] == [("none", True)]
 

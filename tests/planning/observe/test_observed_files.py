@@ -335,15 +335,13 @@ def test_tasks_that_edit_one_file_are_restored_together_but_not_around_another(p
     assert snapshot(etc) == before
 
 
-def test_a_managed_file_is_undone_after_the_edit_of_a_command_is_restored(pyplay, etc):
-    copy = {"copy": {"dest": "{{ etc }}/app.conf", "content": "new\n"}}
+def test_a_file_is_not_restored_to_its_state_between_two_tasks(pyplay, etc):
+    copy = {"name": "Write", "copy": {"dest": "{{ etc }}/app.conf", "content": "new\n"}}
     write_play(pyplay, etc, copy, shell("Edit", "echo x >>app.conf"))
-    before = snapshot(etc)
     run(pyplay, *APPLY)
-    run(pyplay, *UNDO, "--restore-files", "Edit")
-    run(pyplay, "drift")
-    run(pyplay, *UNDO, code=2)  # the command itself
-    assert snapshot(etc) == before
+    applied = snapshot(etc)
+    assert "also changed the file: 'Write'" in run(pyplay, *UNDO, "--restore-files", "Edit", code=2)
+    assert snapshot(etc) == applied
 
 
 @pytest.mark.parametrize("command", [(*APPLY, "--prune"), ("destroy", "site.yml", "--auto-approve")])

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from itertools import takewhile
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.plan.model.basis import planned_hosts
@@ -25,12 +25,14 @@ if TYPE_CHECKING:
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
     from pyplay.language.playbook.model import Play, Task
+    from pyplay.ledger.runs import RunRecord
     from pyplay.plan.model.removals import Removal
     from pyplay.plan.model.steps import Plan
+    from pyplay.plan.snapshot.revision import Revision
     from pyplay.planning.controller.apply.apply_observer import ApplyObserver
-    from pyplay.planning.controller.apply.revisions import Returning, Supplied
     from pyplay.planning.controller.apply.stale_plan import ApplyRecording
     from pyplay.recording.controller.recorded_runs import Recording
+    from pyplay.removal.api import Reverts
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
@@ -38,6 +40,20 @@ if TYPE_CHECKING:
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.contract.messages import TaskResult
+
+
+class Supplied(NamedTuple):
+    """The `revision` of an ordinary apply, and its `Revision.identity`."""
+
+    revision: Revision
+    identity: Sequence[object]
+
+
+class Returning(NamedTuple):
+    """The apply to which a rollback returns, and what it reverts."""
+
+    target: RunRecord
+    reverts: Reverts
 
 
 class ApplyProgress(RunProgress):

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import shlex
-from typing import TYPE_CHECKING, NamedTuple, cast
+from typing import TYPE_CHECKING, cast
 
 from pyplay.ledger.revisions import has_revision, save_revision
 from pyplay.ledger.runs import amend
 from pyplay.plan.model.steps import HostStatus
-from pyplay.planning.controller.apply.progress import ApplyFeature
+from pyplay.planning.controller.apply.progress import ApplyFeature, Returning, Supplied
 from pyplay.planning.controller.apply.removals import BatchPrune, Removals
 from pyplay.recording.controller.revisions import expire_revisions, rollback_command
 from pyplay.removal.api import Remover
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
     from pyplay.ledger.model import Key
     from pyplay.ledger.runs import RunRecord
-    from pyplay.plan.snapshot.revision import Revision
     from pyplay.removal.api import Reverts
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.iterator import PlayIterator
@@ -30,20 +29,6 @@ if TYPE_CHECKING:
 # ruff: noqa: D102  # `ApplyFeature` and `Observer` document the hooks
 
 _SELECTION = ("tags", "skip_tags", "target", "start_at_task")
-
-
-class Supplied(NamedTuple):
-    """The `revision` of an ordinary apply, and its `Revision.identity`."""
-
-    revision: Revision
-    identity: Sequence[object]
-
-
-class Returning(NamedTuple):
-    """The apply to which a rollback returns, and what it reverts."""
-
-    target: RunRecord
-    reverts: Reverts
 
 
 class Revisions(ApplyFeature):

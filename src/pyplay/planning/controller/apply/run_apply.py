@@ -16,9 +16,9 @@ from pyplay.plan.render.secret_diffs import note_secret_files
 from pyplay.planning.controller.apply import features
 from pyplay.planning.controller.apply.apply_observer import ApplyObserver
 from pyplay.planning.controller.apply.baselines import take_baselines
-from pyplay.planning.controller.apply.progress import ApplyFeature, ApplyProgress
+from pyplay.planning.controller.apply.progress import ApplyFeature, ApplyProgress, Returning, Supplied
 from pyplay.planning.controller.apply.removals import Removals, hosts_to_retry, hosts_with_removals
-from pyplay.planning.controller.apply.revisions import Returning, Revisions, RollbackRemovals, Supplied
+from pyplay.planning.controller.apply.revisions import Revisions, RollbackRemovals
 from pyplay.planning.controller.apply.stale_plan import record_apply
 from pyplay.planning.controller.apply.summary import write_summary
 from pyplay.planning.worker.apply.apply_mode import ApplyMode
