@@ -72,12 +72,9 @@ def test_a_rollback_is_reported_only_once_it_has_happened(pyplay) -> None:
     for word in ("good", "bad"):
         pyplay.write({"app/site.yml": site(f"copy: {{dest: '{pyplay.root}/made', content: {word}}}", hosts="all")})
         assert pyplay("playset", "sync", "-i", "hosts").code == 0
-    snapshots = pyplay.root / ".pyplay/playsets/default/shop/snapshots"
-    shutil.move(snapshots, pyplay.root / "elsewhere")
-    refused = pyplay("playset", "rollback")
-    assert (refused.code, "the checkout that synced" in refused.err) == (1, True), refused
-    shutil.move(pyplay.root / "elsewhere", snapshots)
+    shutil.rmtree(pyplay.root / ".pyplay/playsets/default/shop/snapshots")  # the ledger has them, too
     assert pyplay("playset", "rollback").code == 0
     assert "(rollback not done)" in pyplay("playset", "status", "-i", "hosts").out
     assert pyplay("playset", "sync", "-i", "hosts").code == 0
     assert "(rolled back)" in pyplay("playset", "status", "-i", "hosts").out
+    assert (pyplay.root / "made").read_text() == "good"

@@ -209,6 +209,8 @@ ALLOWED = {
     ("src/pyplay/remote/async_job.py", "os.makedirs"): "the user's own directory; its files go through a descriptor",
     ("src/pyplay/remote/module_utils/scratch.py", "os.makedirs"): "remote_tmp, by default in the user's own home",
     ("src/pyplay/remote/module_utils/packaging/dnf4.py", "os.makedirs"): "download_dir, into which dnf writes by path",
+    ("src/pyplay/remote/module_utils/undo/units.py", "os.makedirs"): "in /etc/systemd/system, where only root writes",
+    ("src/pyplay/remote/module_utils/undo/units.py", "os.symlink"): "in /etc/systemd/system, where only root writes",
     ("modules/copy.py", "os.utime"): "a descriptor",
     ("src/pyplay/remote/keep_files.py", "open to write"): "made anew, in a new private directory",
     ("src/pyplay/remote/keep_files.py", "os.chmod"): "in a new private directory",

@@ -154,6 +154,66 @@ def test_failed_and_partial_applies_are_no_targets(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.parametrize("is_named", [False, True])
+def test_each_environment_returns_to_its_own_options(site, is_named):
+    runs = [site.apply(f"{{{{ e }}}} {n}", "-l", host, "-e", f"e={host}") for n in (1, 2) for host in "ba"]
+    site.rollback(*[runs[1]] * is_named)
+    assert site.files == {"a": "a 1", "b": "b 2"}
+
+
+def test_no_host_gets_a_revision_that_only_a_canary_had(site):
+    site.apply("one")
+    site.apply("two", "--limit", "a")
+    site.apply("three")
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+def test_a_host_with_another_good_revision_is_left_alone(site):
+    site.apply("one")
+    site.apply("two", "--limit", "a")
+    site.apply("three", "--limit", "b")
+    site.rollback()
+    assert site.files == everywhere("one") | {"a": "two"}
+
+
+def test_the_first_apply_of_an_environment_has_no_earlier_revision(site):
+    site.apply("one", "--limit", "a")
+    site.apply("two", "--limit", "b")
+    assert "no earlier revision" in site.rollback(code=5).err
+
+
+def test_a_command_of_both_revisions_keeps_no_added_file(site):
+    load = '- {name: Load, shell: "! ls {{ top }} | grep bad"}'
+    site.apply("one", more=load)
+    site.apply("one", "-e", '{"extras": ["bad"]}', more=load, code=2)
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+def test_a_handler_that_only_the_newer_revision_has_is_named(pyplay):
+    added = {"copy": {"dest": "{{ playbook_dir }}/added", "content": "x"}, "notify": "Load"}
+    for parts in ({"tasks": [{"ping": None}]}, {"tasks": [added], "handlers": [{"name": "Load", "command": "true"}]}):
+        pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, **parts}])})
+        assert pyplay("apply", "site.yml", "--auto-approve").code == 0
+    done = pyplay(*ROLLBACK)
+    assert (done.code, "what the handler 'Load' loaded" in done.out, (pyplay.root / "added").exists()) == (
+        2,
+        True,
+        False,
+    )
+
+
+def test_a_rollback_that_was_undone_can_be_repeated(site):
+    site.apply("one")
+    site.apply("two")
+    site.rollback()
+    site.run("undo", "last", "--auto-approve")
+    assert site.files == everywhere("two")
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
 def test_a_host_that_is_down_is_named_and_finished_later(site):
     login = "ansible_connection: \"{{ 'ssh' if lookup('pipe', 'cat ' ~ top ~ '/../down') else 'local' }}\"\n"
     site.run.write({"host_vars/c.yml": login + "ansible_host: 127.0.0.1\nansible_port: 1\n", "../down": ""})
@@ -407,8 +467,8 @@ def test_a_command_in_a_loop_remains_only_if_the_newer_revision_ran_it_for_more_
 def test_a_host_that_only_the_newer_inventory_has_is_named(site):
     site.apply("one")
     site.run.write({"hosts": "d\n" + (site.run.root / "hosts").read_text()})
-    site.apply("two", "--limit", "d")
-    assert "Not rolled back: d, which" in site.rollback(code=2).err
+    site.apply("two", "--limit", "a,d")
+    assert "Not rolled back: d, which" in site.rollback(code=2).out
 
 
 def test_a_file_that_was_too_large_to_store_is_not_sent_as_it_is_now(site):

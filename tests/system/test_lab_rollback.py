@@ -1,6 +1,7 @@
 """A rollback on a real host: a package's version, an account, and a drop-in that keeps a service from starting."""
 
 import os
+from pathlib import Path
 
 import pytest
 
@@ -61,3 +62,15 @@ def test_a_service_that_keeps_crashing_does_not_stop_the_rollback(lab, first) ->
     lab.write("flip", f": >{lab.directory}/flip; {os.environ['PYPLAY_LAB']} exec h3 -- systemctl {other} demo")
     run = lab.pyplay("rollback", "--auto-approve")
     assert (run.code, lab.exec("h3", "cat /etc/demo.conf; systemctl is-active demo")) == (0, "oneactive\n"), run.out
+
+
+def test_a_rollback_does_not_change_the_machine_that_a_host_has_left(lab) -> None:
+    lab.write("site.yml", "- {hosts: all, gather_facts: false, tasks: [copy: {dest: /tmp/moved, content: 'v{{ v }}'}]}")
+    for version, machine in enumerate(("h1", "h2")):
+        lab.write("moving.ini", Path(lab.inventory(hosts=machine)).read_text().replace(f"{machine} ", "web1 "))
+        run = lab.pyplay("apply", "-i", "moving.ini", "site.yml", "--auto-approve", "-e", f"v={version}")
+        assert run.code == 0, run.out + run.err
+    lab.exec("h1", "printf reused >/tmp/moved", check=True)
+    run = lab.pyplay("rollback", "--auto-approve")
+    assert (run.code, "error[machine-replaced]" in run.err) == (1, True), run.out + run.err
+    assert "reused" in str(lab.exec("h1", "cat /tmp/moved; rm /tmp/moved"))

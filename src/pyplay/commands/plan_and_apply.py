@@ -71,7 +71,7 @@ class ApplyRequest:
     strict: bool = False
     allow_newer: bool = False
     allow_unplanned_commands: bool = False
-    no_revision: bool = False
+    in_playset: bool = False
 
 
 class Rollback(NamedTuple):
@@ -375,7 +375,7 @@ def carry_out(
                 locks=locks,
                 inputs=inputs_digest(proposal),
                 fingerprint=proposal.fingerprint,
-                source=returning or (None if request.no_revision else _supplied(proposal, project)),
+                source=returning or (None if request.in_playset else _supplied(proposal, project)),
             )
             if code == 0:
                 _check_removed_for_drift(project, console, plan)

@@ -29,7 +29,7 @@ from pyplay.plan.snapshot.revision import Revision, RevisionRecorder
 from pyplay.planning.controller.apply.progress import Returning
 from pyplay.recording.controller.opening import check_key, check_workspace
 from pyplay.recording.controller.revisions import Target, default_target, runs_by_stack
-from pyplay.removal.api import FAILED, Reverts, unknown_hosts_line
+from pyplay.removal.api import FAILED, Reverts
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.console import write_err
 from pyplay.run.history_recording.command import CommandRecording
@@ -95,13 +95,7 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         reverts = Reverts(ledger, target, hosts, with_data=own.with_data)
         request = replace(request, limit=HostNames(",".join(hosts)))
         how = Rollback(reads, Returning(run, reverts), is_preview=own.check, earlier=earlier)
-        try:
-            code = _plan_and_apply(request, how, caller, revision, auto_approve=auto_approve)
-        except AuthorError as error:
-            if error.diagnostics[0].code != "empty-limit":
-                raise
-            write_err(one_line(f"{unknown_hosts_line(hosts)} To go further back, name a run.") + "\n")
-            return FAILED
+        code = _plan_and_apply(request, how, caller, revision, auto_approve=auto_approve)
         if code and not own.check:
             _name_pending(ledger, target, hosts)
         return code or (FAILED if reverts.remaining else 0)
@@ -150,8 +144,9 @@ def _target(ledger: Ledger, settings: Settings, own: RunRequest, name: str | Non
     if not runs:
         hint = "check --workspace and the setting `ledger_url`, or name a run or --stack"
         raise OptionsError.of("unknown-run", "the ledger has no apply of this project", help=hint)
-    message = f"the ledger has no earlier revision of {runs[-1].stack} that succeeded"
-    raise OptionsError.of("no-revision", message, help=f"to revert the last run, use `pyplay undo {runs[-1].name}`")
+    message = f"the ledger has no earlier revision of {runs[-1].stack} that succeeded on the hosts of its last run"
+    hint = f"name a run from `pyplay runs applied`, or revert the last one with `pyplay undo {runs[-1].name}`"
+    raise OptionsError.of("no-revision", message, help=hint)
 
 
 def _revision_of(ledger: Ledger, target: Target) -> Revision:

@@ -12,7 +12,7 @@ from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.orphans.trace import Trace
 from pyplay.removal.prune_plan import check_options, restricting_option, with_removals
 from pyplay.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
-from pyplay.removal.reverts import Reverts, unknown_hosts_line
+from pyplay.removal.reverts import Reverts
 from pyplay.removal.shared_steps import DECLINED
 from pyplay.removal.undo.choice import playbooks_of_run
 from pyplay.removal.undo.observed import RESTORE_FILES_OPTION
@@ -22,5 +22,5 @@ __all__ = [
     "DECLINED", "FAILED", "RESTORE_FILES_OPTION", "Destroying", "Remover", "Reverts", "TaskOutcome", "Trace",
     "Undoing", "check_options", "name_suspects", "open_destroy", "open_lockout_undo", "open_undo",
     "playbooks_of_run", "prune", "prune_batch", "refuse_stale", "remove_old_resources", "restricting_option",
-    "unknown_hosts_line", "with_removals",
+    "with_removals",
 ]  # fmt: skip

@@ -14,6 +14,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.text import Trusted
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import Block
@@ -87,6 +88,10 @@ class Reverts:
 
     def added_to(self, plan: Plan, project: Project, console: Console) -> Plan:
         """Return `plan` with the reverts, which are probed on the hosts. Raises AuthorError."""
+        if plan.ledger and (moved := [host for host in plan.ledger.void if host in self._baselines]):
+            message = f"in that revision, {join_names(moved)} is not the machine that the last apply has changed"
+            hint = "omit that host with --limit; to return it, check the revision out, correct the inventory, and apply"
+            raise AuthorError.of("machine-replaced", message, help=hint)
         hosts = {
             name: replace(host, steps=tuple(_unsure(step) for step in host.steps if step.address not in self._markers))
             for name, host in plan.hosts.items()
@@ -104,7 +109,7 @@ class Reverts:
         dropped = self._dropped_actions(planned, project)
         files = remaining_files(self._ledger, self._target.run.stack, planned.hosts, removals, lambda _: False)
         left = self._remaining_lines([*not_undone(removals), *dropped])
-        self.remaining = [*left, *notes_on(files), *self._doubts(plan, project)]
+        self.remaining = [*left, *notes_on(files), *_missing_handlers(removals), *self._doubts(plan, project)]
         removals = [*self._with_own_entries(removals), *self._newer.with_observed_files(dropped)]
         keys = {removal.key for removal in removals}
         released = [each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE]
@@ -128,6 +133,7 @@ class Reverts:
 
     def _decided(self, remover: Remover, planned: _Planned) -> Iterator[Removal]:
         newer = self._newer
+        newer.disregard_actions(lambda claim: not planned.lacks_action(claim, 1))
         managed = {key for key in newer.added if key in planned.resources}
         for key, claim in list(newer.added.items()):
             had_task = newer.scopes[key.scope][key][0].previous is not None
@@ -224,15 +230,21 @@ class Reverts:
             yield f"Not rolled back: what {join_names(expired)} added, because that undo data has expired."
         unknown = [host for host in self._baselines if not project.inventory.get_host(host) and host not in plan.hosts]
         if unknown:
-            yield unknown_hosts_line(unknown)
+            yield f"Not rolled back: {join_names(unknown)}, which the revision's inventory does not have."
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
         if names := sorted({f"'{step.name}'" for step in steps if step.transfer and step.transfer.source}):
             yield f"Not rolled back: what {join_names(names)} sends, because rsync reads the files as they are now."
 
 
-def unknown_hosts_line(hosts: Sequence[str]) -> str:
-    """Return the line that names the `hosts` which only a newer revision has."""
-    return f"Not rolled back: {join_names(hosts)}, which the revision's inventory does not have."
+def _missing_handlers(removals: Sequence[Removal]) -> Iterator[str]:
+    """Yield a line for each handler that has loaded a reverted resource, and that the revision lacks."""
+    hosts: defaultdict[str, set[str]] = defaultdict(set)
+    for removal in removals:
+        for name in removal.notifications.unnotified if removal.changes else ():
+            hosts[name].add(removal.claim.host)
+    for name, of_handler in hosts.items():
+        where = join_names(sorted(of_handler))
+        yield f"Not rolled back on {where}: what the handler '{name}' loaded, because the revision lacks that handler."
 
 
 def _unsure(step: Step) -> Step:

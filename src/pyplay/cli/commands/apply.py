@@ -28,10 +28,10 @@ APPLY_OPTIONS = (
         is_flag=True,
         help="Allow commands on network devices that were not in the plan, but become necessary during the apply.",
     ),
-    o.option("--no-revision", is_flag=True, hidden=True),  # for playsets, which store their revisions themselves
+    o.option("--in-playset", is_flag=True, hidden=True),  # for playsets, which store their revisions themselves
     *o.LIVE,
 )
-_CHOICES = ("auto_approve", "strict", "allow_newer", "allow_unplanned_commands", "no_revision")
+_CHOICES = ("auto_approve", "strict", "allow_newer", "allow_unplanned_commands", "in_playset")
 _OVERRIDABLE = frozenset({"forks", "parallelism", "lock_timeout", "no_refresh", "diff", "verbose"})
 
 

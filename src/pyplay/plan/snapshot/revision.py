@@ -92,7 +92,7 @@ class Revision(NamedTuple):
         records |= {f"{SUPPLIED} {place}": int(snapshot.began.timestamp() * 1e9) for place in places}
         given = RunRequest.of(proposal.options).options()
         options = {name: given[name] for name in _OPTIONS}
-        return cls(options, replace(snapshot, records=records, secrets=()), root, top)
+        return cls(options, replace(snapshot, records=records, secrets=(), seed=""), root, top)
 
     def identity(self, proposal: Proposal) -> list[Any]:
         """Return what is equal for equal revisions, in any checkout. It must be stored only as a keyed digest."""

@@ -7,16 +7,18 @@ names the run that it `rolls_back_to`.
 from __future__ import annotations
 
 import shlex
+from itertools import takewhile
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import MOVES
+from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.revisions import drop_revisions, has_revision
 from pyplay.ledger.runs import RunRecord, read_runs
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.ledger.store.sql import Ledger
 
@@ -29,7 +31,7 @@ def runs_by_stack(ledger: Ledger) -> dict[str, list[RunRecord]]:
     renamings = ledger.documents(MOVES)
     stacks: dict[str, list[RunRecord]] = {}
     for run in read_runs(ledger):
-        if run.operation in ("apply", "run"):
+        if run.operation in ("apply", "run") and not (run.rolls_back_to and run.undone):
             moves = [Move(*move) for later in renamings if later.name > run.name for move in later.body]
             renamed = _renamed(run, moves) if moves else run
             stacks.setdefault(renamed.stack, []).append(renamed)
@@ -63,17 +65,29 @@ class Target(NamedTuple):
         """The runs that have followed it."""
         return [run for run in self.runs if run.name > self.run.name]
 
+    @property
+    def hosts(self) -> set[str]:
+        """The hosts that its revision was meant for. Other hosts of the stack may have had other options."""
+        runs = (run for run in self.runs if run.revision == self.run.revision)
+        return {host for run in runs for host in (*run.seen, *run.incomplete)}
+
     def reached_hosts(self) -> set[str]:
-        """Return the hosts that a later run has reached. After a crash, those are all that it was meant for."""
-        return {host for run in self.later for host in (run.seen if run.ended else run.incomplete)}
+        """Return those of `hosts` that a later run has reached, and the new hosts that it has reached with them."""
+        own = self.hosts
+        others = {host for run in self.runs if run.name <= self.run.name for host in run.seen} - own
+        related = (run for run in self.later if not own.isdisjoint(_managed(_reached_by(run))))
+        return {host for run in related for host in _reached_by(run)} - others
 
     def pending_hosts(self) -> set[str]:
-        """Return those of the `reached_hosts` that have not completed the target's revision since."""
+        """Return those of the `reached_hosts` that last got the newest other revision, or one that did not succeed."""
+        newest = next((run.revision for run in reversed(self.later) if run.revision != self.run.revision), None)
         pending: set[str] = set()
         for run in self.later:
-            pending.update(run.seen if run.ended else run.incomplete)
-            pending -= self._completed_in(run)
-        return pending
+            if run.succeeded and not run.selection and run.revision not in (newest, self.run.revision):
+                pending -= _reached_by(run)
+            else:
+                pending = (pending | _reached_by(run)) - self._completed_in(run)
+        return pending & self.reached_hosts()
 
     def _completed_in(self, run: RunRecord) -> set[str]:
         is_same = run.revision == self.run.revision and run.selection in ({}, self.run.selection)
@@ -86,9 +100,20 @@ class Target(NamedTuple):
         return {host: last.get(host, self.run.name) for host in hosts}
 
 
+def _reached_by(run: RunRecord) -> set[str]:
+    """Return the hosts that `run` has reached. After a crash, those are all that it was meant for."""
+    return set(run.seen if run.ended else run.incomplete)
+
+
+def _managed(hosts: set[str]) -> set[str]:
+    """Return `hosts` without the controller, which all deployments share, unless it is the only one."""
+    return hosts - {CONTROLLER} or hosts
+
+
 def default_target(runs: Sequence[RunRecord]) -> Target | None:
     """Return the last apply that succeeded with another revision than the newest of `runs`, and was not taken back.
 
+    Its revision must have been on the hosts of the newest one, apart from those that have had no good revision.
     If the newest is a rollback that some host still lacks, return its target again.
     """
     if not runs:
@@ -97,16 +122,26 @@ def default_target(runs: Sequence[RunRecord]) -> Target | None:
     for run in runs:
         if run.name == current.rolls_back_to and Target(run, runs).pending_hosts():
             return Target(run, runs)
-    skipped_after = current.name  # a rollback has taken back the runs between it and its target
+    good = [Target(run, runs) for run in _good_before(runs)]
+    with_current = takewhile(lambda run: run.revision == current.revision, reversed(runs))
+    reached = _managed({host for run in with_current for host in _reached_by(run)} or set(current.incomplete))
+    wanted = reached & {host for target in good for host in (*target.run.seen, *target.run.incomplete)}
+    return next((target for target in good if wanted and wanted <= target.hosts), None)
+
+
+def _good_before(runs: Sequence[RunRecord]) -> Iterator[RunRecord]:
+    """Yield the applies that a rollback of the newest of `runs` might return to, newest first."""
+    current = runs[-1]
+    taken_back = [(run.rolls_back_to, run) for run in runs if run.rolls_back_to]
     for run in reversed(runs):
-        if run.name > skipped_after:
-            continue
+        is_taken_back = any(
+            target < run.name < rollback.name and not _managed(set(run.seen)).isdisjoint(rollback.seen)
+            for target, rollback in taken_back
+        )
         # An apply with `--tags` says nothing about the tasks that it has not run.
-        is_good = run.succeeded and not run.undone and run.selection in ({}, current.selection)
+        is_good = run.succeeded and not (run.undone or is_taken_back) and run.selection in ({}, current.selection)
         if is_good and run.revision != current.revision:
-            return Target(run, runs)
-        skipped_after = run.rolls_back_to or skipped_after
-    return None
+            yield run
 
 
 def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None) -> str:

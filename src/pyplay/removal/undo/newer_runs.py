@@ -17,7 +17,7 @@ from pyplay.ledger.runs import moves_since
 from pyplay.removal.undo.undoing import RunUndo, changes_among
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
     from pyplay.ledger.runs import RunRecord
@@ -61,6 +61,12 @@ class NewerRuns(RunUndo):
     def items_run(self, claim: Claim) -> int:
         """Return the most loop items for which one of the runs has run the action of `claim`."""
         return max(1, *(self._counts[name, claim.host, stable_address(claim.address)] for name in self.names))
+
+    def disregard_actions(self, is_repeated: Callable[[Claim], bool]) -> None:
+        """Keep no resource for an action that the revision repeats. It has run without the added resources before."""
+        needed = self._facts.named_by_actions
+        for key in [key for key, action in needed.items() if is_repeated(action.claims[0])]:
+            del needed[key]
 
     def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of `scope`, as if the first of the runs had made the changes of all."""

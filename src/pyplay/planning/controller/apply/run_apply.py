@@ -110,8 +110,8 @@ def _conclude_history(apply: ApplyProgress) -> None:
 
 def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[ApplyFeature]:
     """Connect the ledger's recorder and the `FEATURES` to `apply`, and return the features after they have begun."""
-    replaced = {Removals: RollbackRemovals} if isinstance(apply.source, Returning) else {}
-    attached = [replaced.get(feature, feature)(apply, recording) for feature in FEATURES]
+    removals = RollbackRemovals if isinstance(apply.source, Returning) else Removals
+    attached = [(removals if feature is Removals else feature)(apply, recording) for feature in FEATURES]
     recorder = recording.recorder
     recorder.result_listeners = [feature.result_received for feature in attached]
     # After a crash, an open intent also stands for its task's handlers. So those must be saved before it is closed.

@@ -5,13 +5,14 @@ import os
 import re
 
 from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.module import Module
 from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.context import LeftInPlace
 
 _UCF_REGISTRY = "/var/lib/ucf/registry"  # the files that packages install with ucf, such as sshd_config
 
 
-def check(module: object, path: str) -> None:
+def check(module: Module, path: str) -> None:
     """Raise LeftInPlace if a package of dpkg or rpm ships `path`, which has no link among its directories."""
     names = [path]
     if path.startswith("/usr/") and os.path.realpath(os.path.dirname(path[4:])) == os.path.dirname(path):
@@ -36,7 +37,7 @@ def check_generated(item: dict, path: str) -> None:
                 raise objection
 
 
-def _deb_package(module: object, path: str) -> str:
+def _deb_package(module: Module, path: str) -> str:
     if not module.find_program("dpkg-query"):
         return ""
     listing = module.run_command(["dpkg-query", "--search", re.sub(r"([*?[\\])", r"\\\1", path)])[1]
@@ -49,7 +50,7 @@ def _deb_package(module: object, path: str) -> str:
     return next((row[0] for row in rows if row[1:] == [path]), "")
 
 
-def _rpm_package(module: object, path: str) -> str:
+def _rpm_package(module: Module, path: str) -> str:
     if not module.find_program("rpm"):
         return ""
     rc, out, _ = module.run_command(["rpm", "--query", "--queryformat", "%{NAME}\\n", "--file", path])

@@ -54,6 +54,7 @@ def set_links(context: object, item: dict) -> str:
     surplus = [path for path in now if path not in former and scope != "definition"]
     surplus = [path for path in surplus if scope == "all" or not os.path.exists(path)]
     missing = [path for path in former if scope == "all" or (scope == "definition" and path == systemd.LINKS + unit)]
+    missing = [path for path in missing if os.path.normpath(path).startswith(systemd.LINKS)]
     missing = [path for path in missing if not os.path.lexists(path)]
     if not (surplus or missing):
         return GONE
