@@ -281,6 +281,13 @@ def test_equal_files_are_stored_once_and_old_revisions_expire(pyplay):
     assert "has expired" in pyplay(*ROLLBACK, first).err
 
 
+def test_undo_runs_limits_the_revisions(site):
+    runs = [site.apply(text, PYPLAY_UNDO_RUNS="1") for text in ("one", "two", "three")]
+    assert "has expired" in site.rollback(runs[0], code=5).err
+    site.rollback()
+    assert site.files == everywhere("two")
+
+
 def test_an_undo_that_cannot_finish_names_the_rollback(site):
     good = site.apply("one")
     site.apply("two")

@@ -20,6 +20,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.calls.protocol import (
     AS_APPROVED,
@@ -373,7 +374,7 @@ class _Examiner:
             check=self._validate,
             machine=machine,
             is_as_approved=is_as_approved,
-            readable_files={path[:_MAX_PATH]: is_public(barrier) for path, barrier in files},
+            readable_files={path[:_MAX_PATH]: inputs.on_controller(is_public, str(barrier)) for path, barrier in files},
         )
 
     def _validate(self, resources: tuple[Resource, ...], result: ResultView) -> tuple[Resource, ...]:

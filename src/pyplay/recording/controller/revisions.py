@@ -47,11 +47,12 @@ def _renamed(run: RunRecord, moves: Sequence[Move]) -> RunRecord:
     )
 
 
-def expire_revisions(ledger: Ledger, stack: str) -> None:
-    """Delete the old revisions of `stack`. Raises LedgerError."""
+def expire_revisions(ledger: Ledger, stack: str, undo_runs: int) -> None:
+    """Delete the old revisions of `stack`. `undo_runs` is that setting, which may keep fewer. Raises LedgerError."""
+    kept = min(undo_runs + 1, KEPT_REVISIONS) if undo_runs else KEPT_REVISIONS
     runs = [run for run in reversed(runs_by_stack(ledger).get(stack, ())) if run.revision]
     last_good = next((run.revision for run in runs if run.succeeded), "")
-    drop_revisions(ledger, set([*dict.fromkeys(run.revision for run in runs)][KEPT_REVISIONS:]) - {last_good})
+    drop_revisions(ledger, set([*dict.fromkeys(run.revision for run in runs)][kept:]) - {last_good})
 
 
 class Target(NamedTuple):

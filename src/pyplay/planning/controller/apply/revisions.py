@@ -51,7 +51,7 @@ class Revisions(ApplyFeature):
             amend(ledger, self.recording.run, revision=name, commit=commit or None, **fields)
             if not has_revision(ledger, name):
                 save_revision(ledger, name, *source.revision.packed())
-                expire_revisions(ledger, self.recording.stack)
+                expire_revisions(ledger, self.recording.stack, apply.project.settings.undo_runs)
 
     def tasks_ended(self) -> None:
         apply, recorder = self.apply, self.recording.recorder
