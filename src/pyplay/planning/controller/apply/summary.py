@@ -118,7 +118,7 @@ def _advice_lines(project: Project, observer: ApplyObserver) -> Iterator[str]:
         yield "During planning, a callback may run programs or open connections only if plan_callbacks lists it."
         yield "If a value differs in every run, use a regular run instead of plan and apply."
     elif all(CAUSED_BY_PLAYBOOK in _reasons_of(result) for result in observer.contradicted.values()):
-        yield "A new plan may stop at the same task. If it does, apply without --strict."
+        yield "A new plan may stop at the same task. Apply without --strict to allow such differences."
     else:
         yield "Make a new plan."
 
