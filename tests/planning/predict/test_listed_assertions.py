@@ -15,6 +15,6 @@ def test_they_are_left_to_the_apply(pyplay):
         - {assert: {that: "{{ [nope] }}"}, ignore_errors: true}
     """
     pyplay.write({"site.yml": site})
-    done = pyplay("apply", "--auto-approve", "-i", "a,", "-c", "local", "site.yml")
+    done = pyplay("apply", "--auto-approve", "-v", "-i", "a,", "-c", "local", "site.yml")
     assert (done.code, done.out.count("All assertions passed")) == (0, 2), done.out + done.err
     assert "'nope' is undefined" in done.out

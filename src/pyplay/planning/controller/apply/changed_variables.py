@@ -49,7 +49,7 @@ class ChangedVariables:
     def task_acted(self, task: Task, result: TaskResult) -> None:
         """Note that `task` may have changed something."""
         action = traits_of(task.resolved_action)
-        if action.writes_here or any(step.scope == CONTROLLER for step in steps_of(result)):
+        if action.writes_here or any((step.scope or result.host) == CONTROLLER for step in steps_of(result)):
             self._is_due = self._may_have_written = True
 
     def refresh_began(self) -> None:
