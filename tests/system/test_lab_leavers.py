@@ -86,11 +86,12 @@ def test_a_home_that_is_deleted_is_not_reported(lab: Any, apply) -> None:
 
 
 def test_a_newcomer_gets_another_uid_and_a_user_who_returns_the_old_one(lab: Any, apply) -> None:
-    uid = int(lab.exec(HOST, "id -u ann"))
+    uid, gid = map(int, lab.exec(HOST, "id -u ann; id -g ann").split())
     apply([], ["red"])
     assert "warning" not in apply(["bob"], ["red"])
     assert "warning" not in apply(["bob", "ann"], ["red"])
-    assert lab.exec(HOST, "id -u ann; id -u bob; stat -c %U /home/ann/tool").split() == [str(uid), str(uid + 1), "ann"]
+    expected = [str(uid), str(max(uid, gid) + 1), "ann"]  # bob's own group must not get the home's GID either
+    assert lab.exec(HOST, "id -u ann; id -u bob; stat -c %U /home/ann/tool").split() == expected
 
 
 def test_an_apply_warns_once_about_a_home_of_somebody_else(lab: Any, apply) -> None:

@@ -39,6 +39,7 @@ from pyplay.removal.remaining_files import notes_on, remaining_files
 from pyplay.removal.undo.newer_runs import NewerRuns
 from pyplay.removal.undo.undoing import not_undone
 from pyplay.report.shown import join_names
+from pyplay.scheduler.gather import inherited_fields
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -82,7 +83,9 @@ class Reverts:
             if hosts := sorted(elsewhere.union(claim.host for claim in claims if _is_in(claim, play.address))):
                 when = (Trusted("inventory_hostname in reverted_hosts", play.origin),)
                 fields = {"name": _MARKER, "when": when, "vars": {"reverted_hosts": hosts}, "tags": ("always",)}
-                task = project.loader.make_task(play, "ansible.builtin.command", {"cmd": "true"}, **fields)
+                task = project.loader.make_task(
+                    play, "ansible.builtin.command", {"cmd": "true"}, **inherited_fields(play) | fields
+                )
                 play.pre_tasks = [*play.pre_tasks, Block(tasks=[task])]
                 self._markers.add(task.address)
 
