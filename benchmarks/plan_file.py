@@ -54,7 +54,8 @@ def measure(count: int, own: int) -> None:
     times.append(time.process_time())
     with tempfile.TemporaryDirectory() as directory:
         path = f"{directory}/plan"
-        write_proposal(path, Proposal(plan=plan, document=document, options={}, snapshot=Recorder().blank), key, "")
+        proposal = Proposal(plan=plan, document=document, options={}, snapshot=Recorder().blank)
+        write_proposal(path, proposal, document, key, "")
         times.append(time.process_time())
         read_proposal(path, key)
         times.append(time.process_time())

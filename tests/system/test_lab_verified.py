@@ -121,6 +121,7 @@ DESCRIBED = {
         {"name": "own", "user": "plain", "commands": "/usr/bin/true", "validation": VALIDATION},
         "test -e /etc/sudoers.d/own",
         "rm -f /etc/sudoers.d/own",
+        is_revertible=True,
     ),
 }
 PREPARE = "truncate -s 16M /srv/disk; echo '# de_DE.UTF-8 UTF-8' >/etc/locale.gen; echo '[own]' >/etc/own.ini"
