@@ -201,8 +201,11 @@ def test_ansible_core_uses_the_same_content(name: str, pyplay: CommandLine) -> N
 
 
 @pytest.mark.long
-def test_an_apply_stops_if_a_rewritten_variable_differs_from_the_plan(pyplay: CommandLine) -> None:
+def test_only_a_strict_apply_stops_if_a_rewritten_variable_differs_from_the_plan(pyplay: CommandLine) -> None:
     deploy = {"copy": {"dest": "{{ playbook_dir }}/deployed", "content": "{{ v }}"}}
     pyplay.write({"a.yml": OLD, "site.yml": json.dumps([play(write(NEW, "a.yml"), deploy, hosts="localhost", **A)])})
-    done = pyplay("apply", "site.yml", "--auto-approve")
+    done = pyplay("apply", "site.yml", "--auto-approve", "--strict")
     assert (done.code, (pyplay.root / "deployed").exists()) == (6, False), done.out + done.err
+    pyplay.write({"a.yml": OLD})
+    done = pyplay("apply", "site.yml", "--auto-approve")
+    assert (done.code, (pyplay.root / "deployed").read_text()) == (0, "new"), done.out + done.err
