@@ -4,7 +4,7 @@ The first change decides the ownership. If a task finds `/etc/motd` with the mod
 observed. If it has to change the mode, the file is adopted, and the old mode is saved for a removal to restore. If it
 has to create the file, the file is owned.
 
-Drift is kept out of the saved state and the undo data, so that no prune or destroy brings it back. So is a value that a
+Drift is kept out of the saved state and the undo data, so that no prune or destroy restores it. So is a value that a
 task has declared: if a file already matched its template, its old content is the playbook's own, such as a password
 that has been rotated since. Only an undo restores that, from the record of the change.
 

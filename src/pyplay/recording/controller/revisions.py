@@ -112,7 +112,7 @@ def _managed(hosts: set[str]) -> set[str]:
 
 
 def default_target(runs: Sequence[RunRecord]) -> Target | None:
-    """Return the last apply that succeeded with another revision than the newest of `runs`, and was not taken back.
+    """Return the last apply that succeeded with another revision than the newest of `runs`, and was not reverted.
 
     Its revision must have been on the hosts of the newest one, apart from those that have had no good revision.
     If the newest is a rollback that some host still lacks, return its target again.
@@ -154,7 +154,7 @@ def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None
 
 
 def rolled_back(runs: Sequence[RunRecord]) -> RunRecord | None:
-    """If the newest of `runs` is a rollback, return the apply that it has taken back."""
+    """If the newest of `runs` is a rollback, return the apply that it has reverted."""
     if not (runs and runs[-1].rolls_back_to):
         return None
     later = (run for run in reversed(runs) if run.name > runs[-1].rolls_back_to)

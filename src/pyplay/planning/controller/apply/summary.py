@@ -46,7 +46,7 @@ def write_summary(
     *,
     way_back: str = "",
 ) -> None:
-    """Print the summary of an apply whose tasks ended with `code`. `way_back` suggests how to take it back."""
+    """Print the summary of an apply whose tasks ended with `code`. `way_back` suggests how to revert it."""
     if recording is not None and (recording.recorder.changed or recording.recorder.has_observed_files):
         console.write_note(f"Recorded as run {recording.run}.\n")
     if way_back:
