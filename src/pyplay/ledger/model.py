@@ -17,7 +17,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.ledger.resources.model import Attributes, Change, ResourceId
+from pyplay.ledger.resources.model import DIGESTS, Attributes, Change, ResourceId
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
@@ -36,6 +36,8 @@ LAYOUT = "(layout)"
 
 SELECTOR = "(selector)"
 """The marker in `LedgerEntry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
+
+_USUAL_SECRETS = frozenset({PLAIN_TEXT, *DIGESTS})  # what is encrypted although no secret is known
 
 
 AS_RECORDED = "{}"
@@ -199,6 +201,11 @@ class Claim:
             return ""
         return "(secret)" if self.secret else str(user)
 
+    @property
+    def is_of_member(self) -> bool:
+        """Whether the task has unpacked the resource from an archive. The claim then lasts as long as the archive's."""
+        return self.implied and self.module == "unarchive" and [source.kind for source in self.along] == ["archive"]
+
     def may_speak_for(self, other: Claim) -> bool:
         """Whether this claim's user may be believed about the task of `other`: it is root, or the same user."""
         return self.limited_user in ("", other.limited_user)
@@ -285,6 +292,18 @@ class LedgerEntry:
     def last_claims(self) -> tuple[Claim, ...]:
         """The claims of the tasks that manage the resource, or that did until it was left."""
         return self.claims or self.ended
+
+    @property
+    def is_member(self) -> bool:
+        """Whether this is a file of an unpacked archive, about which nothing else is recorded.
+
+        Only removals need such entries. For all other purposes, the archive's entry stands for them.
+        """
+        if len(self.claims) != 1 or self.tainted or self.pending or self.accepted:
+            return False
+        claim = self.claims[0]
+        has_secrets = claim.secret or not _USUAL_SECRETS.issuperset(self.secret)
+        return claim.is_of_member and not claim.lifecycle and not has_secrets
 
     @property
     def link_target(self) -> ResourceId | None:

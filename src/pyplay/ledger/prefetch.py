@@ -96,6 +96,11 @@ class _View:
             return self._fetched().scopes[scope]
         return self._ledger.entries(scope)
 
+    def entries_without_members(self, scope: str) -> dict[Key, LedgerEntry]:
+        if self._has(scope, Entries.WITHOUT_MEMBERS):
+            return self._fetched().scopes[scope]
+        return self._ledger.entries_without_members(scope)
+
     def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
         if self._has(scope, Entries.NAMED):
             return self._fetched().scopes[scope]

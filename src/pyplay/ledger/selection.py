@@ -12,9 +12,10 @@ if TYPE_CHECKING:
 
 
 class Entries(Enum):
-    """Which entries of a scope are read: those of `Ledger.entries`, `named_entries` or `tainted_or_protected`."""
+    """Which entries of a scope are read: those of `Ledger.entries`, or of the method with a similar name."""
 
     ALL = auto()
+    WITHOUT_MEMBERS = auto()
     NAMED = auto()
     TAINTED_OR_PROTECTED = auto()
 

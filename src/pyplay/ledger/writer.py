@@ -49,7 +49,7 @@ from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, wit
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
-from pyplay.ledger.selection import Selection
+from pyplay.ledger.selection import Entries, Selection
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -135,10 +135,10 @@ class Writer:
 
     def selection_for(self, reports: Sequence[Report]) -> Selection:
         """Return the rows that `transaction_for` reads."""
-        keys, scanned, _ = self._needed_entries(reports)
         machines = {(MACHINE, report.claim.machine) for report in reports}
         documents = machines | {(OBSERVED, report.key.scope) for report in reports if changes_file(report)}
-        return Selection(scopes=scanned, keys=[key for key in keys if key.scope not in scanned], documents=documents)
+        _, selection = self._needed_entries(reports)
+        return selection._replace(documents=documents)
 
     def transaction_for(
         self, reports: Sequence[Report], texts: Mapping[str, bytes] | None = None, view: Ledger | None = None
@@ -199,8 +199,8 @@ class Writer:
         entry = LedgerEntry(key=report.key, attributes=attributes, needs=needs, claims=(report.claim,), run=self._run)
         return ChangeRecord(change=Change.NONE, entry=entry)
 
-    def _needed_entries(self, reports: Sequence[Report]) -> tuple[set[Key], set[str], set[str]]:
-        """Return the keys that `reports` may change, the scopes to read in full, and those that lose a directory."""
+    def _needed_entries(self, reports: Sequence[Report]) -> tuple[set[Key], Selection]:
+        """Return the keys that `reports` name, and the entries to read for them."""
         reports = [report for report in reports if not report.observation]
         keys: set[Key] = set()
         for report in reports:
@@ -213,16 +213,21 @@ class Writer:
         scanned.update(key.scope for key in _secret_keys(reports))
         # The removal of a directory may change any entry of its scope.
         with_removed_directory = {report.key.scope for report in reports if _removes_directory(report.resource)}
-        return keys, scanned | with_removed_directory, with_removed_directory
+        scanned |= with_removed_directory
+        if with_removed_directory or any(map(_has_secret_path, reports)):
+            return keys, Selection(scanned, Entries.ALL, [key for key in keys if key.scope not in scanned])
+        by_name = [key for key in keys if key.scope not in scanned or key.kind == "path"]  # a path may be a member
+        return keys, Selection(scanned, Entries.WITHOUT_MEMBERS, by_name)
 
     def _read(self, view: Ledger, reports: Sequence[Report]) -> dict[Key, LedgerEntry]:
         """Read the entries that `reports` may change. The result may include other entries, too."""
-        keys, scanned, with_removed_directory = self._needed_entries(reports)
-        stored = view.find([key for key in keys if key.scope not in scanned])
-        for scope in scanned:
-            entries = view.entries(scope)
+        keys, selection = self._needed_entries(reports)
+        stored = view.find(selection.keys)
+        needs_all = selection.entries is Entries.ALL
+        for scope in selection.scopes:
+            entries = view.entries(scope) if needs_all else view.entries_without_members(scope)
             self._hidden[scope] = {key for key, entry in entries.items() if entry.alias}
-            stored |= {key: entry for key, entry in entries.items() if key in keys or scope in with_removed_directory}
+            stored |= {key: entry for key, entry in entries.items() if needs_all or key in keys}
         for key in _secret_keys([report for report in reports if not report.observation]):
             self._hidden[key.scope].add(key)
         return stored
@@ -419,6 +424,11 @@ def _has_new_attributes(previous: LedgerEntry | None, entry: LedgerEntry) -> boo
 
 def _secret_keys(reports: Sequence[Report]) -> list[Key]:
     return [report.key for report in reports if not {IDENTITY, SELECTOR}.isdisjoint(report.resource.secret)]
+
+
+def _has_secret_path(report: Report) -> bool:
+    """Whether `report` is about a file whose name must not be sent to the database."""
+    return IDENTITY in report.resource.secret and (report.key.kind == "path" or file_of(report) is not None)
 
 
 def _predecessors(report: Report) -> list[Key]:

@@ -89,8 +89,7 @@ def with_removals(
 
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
     """Return `plan` with `orphans` and its replacements. Their removals are probed together, since they interact."""
-    project = remover.project
-    if not any(plan.replacements) and not any(map(asks_for_replacement, project.loader.tasks.values())):
+    if not _may_replace(remover.project, plan):
         orphans, _ = _probe_removals(remover, orphans, replaced=())
         return replace(plan, orphans=orphans)
     from pyplay.removal.replacements import replacing  # noqa: PLC0415  # few plans replace resources
@@ -99,6 +98,10 @@ def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -
     replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
     orphans, probed = _probe_removals(remover, orphans, remover.spare_shared(replaced, plan, basis.machines))
     return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
+
+
+def _may_replace(project: Project, plan: Plan) -> bool:
+    return any(plan.replacements) or any(map(asks_for_replacement, project.loader.tasks.values()))
 
 
 def _probe_removals(
@@ -143,7 +146,8 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     project = remover.project
     # Only a plan of the whole playbook can find orphans.
     if not (restricting_option(project) or plan.undecided_plays) and plan.is_complete:
-        return search_ledger(remover, plan, basis, trace)
+        may_remove = project.request.prune or _may_replace(project, plan)
+        return search_ledger(remover, plan, basis, trace, with_members=may_remove)
     if not project.request.prune:
         return Orphans(), []
     reason = (

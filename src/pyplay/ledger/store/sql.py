@@ -25,7 +25,7 @@ from pyplay.ledger.selection import Entries, Fetched, Selection
 from pyplay.ledger.store.database import ROWS, Row, Statement
 from pyplay.ledger.store.schema import check_version, documents_in, stored_kinds
 from pyplay.ledger.store.sqlite import Sqlite
-from pyplay.ledger.store.statements import indexable, statements_for
+from pyplay.ledger.store.statements import MEMBER_KEY, indexable, member_prefix, statements_for
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
@@ -36,13 +36,15 @@ if TYPE_CHECKING:
 
 _ENTRIES = "SELECT scope, kind, name, version, body FROM pyplay_entries"
 _DOCUMENT_COLUMNS = "kind, name, body, version"
+_NO_MEMBER = f"""substr(body, 1, {len(MEMBER_KEY) + 3}) <> '{{"{MEMBER_KEY}"'"""
 _FILTERS = {  # these search the stored JSON text, so that most entries need not be decoded
     Entries.ALL: ("1 = 1", ()),
+    Entries.WITHOUT_MEMBERS: (_NO_MEMBER, ()),
     # Its only claim is not implied, or it has several.
-    Entries.NAMED: ("(body NOT LIKE ? OR body LIKE ?)", ('%"implied":true%', "%},{%")),
+    Entries.NAMED: (f"{_NO_MEMBER} AND (body NOT LIKE ? OR body LIKE ?)", ('%"implied":true%', "%},{%")),
     # Encryption may hide the rule.
     Entries.TAINTED_OR_PROTECTED: (
-        "(body LIKE ? OR body LIKE ? OR body LIKE ?)",
+        f"{_NO_MEMBER} AND (body LIKE ? OR body LIKE ? OR body LIKE ?)",
         ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%'),
     ),
 }
@@ -98,10 +100,29 @@ class Ledger:
         """Return all entries of a scope."""
         return self._entries(scope, Entries.ALL)
 
+    def entries_without_members(self, scope: str) -> dict[Key, LedgerEntry]:
+        """Return the entries of a scope, without the thousands of files of its archives (`LedgerEntry.is_member`).
+
+        The result has those that a release before 0.10 has written.
+        """
+        return self._entries(scope, Entries.WITHOUT_MEMBERS)
+
+    def members_of(self, archives: Collection[Key]) -> dict[Key, LedgerEntry]:
+        """Return the entries of `archives` that `entries_without_members` omits."""
+        start = f"substr(body, 1, {len(member_prefix(''))})"
+        statements = [
+            Statement(
+                f"{_ENTRIES} WHERE workspace = ? AND scope = ? AND {start} = ?",
+                (self.workspace, archive.scope, member_prefix(archive.identity)),
+            )
+            for archive in archives
+        ]
+        return _decode(self.codec, [row for rows in self.database.select(statements) for row in rows])
+
     def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope that a task names, and perhaps some others.
 
-        This does not decode those whose only claim is implied, such as an archive's thousands of files.
+        This does not decode those whose only claim is implied, such as the dependencies of packages.
         """
         return self._entries(scope, Entries.NAMED)
 
@@ -114,7 +135,7 @@ class Ledger:
 
     def entries_with_triggers(self) -> list[LedgerEntry]:
         """Return the entries of all scopes whose tasks have `replace_triggered_by`, and perhaps some others."""
-        statement = f"{_ENTRIES} WHERE workspace = ? AND body LIKE ?"
+        statement = f"{_ENTRIES} WHERE workspace = ? AND {_NO_MEMBER} AND body LIKE ?"
         return list(_decode(self.codec, self.database.query(statement, self.workspace, f'%"{WATCHES}":[%')).values())
 
     def find(self, keys: Collection[Key]) -> dict[Key, LedgerEntry]:

@@ -28,6 +28,9 @@ RAISE_VERSION = (
 )
 """Mark the database as holding this release's rows. It is a conflict if a newer release has written to it."""
 
+MEMBER_KEY = "archived"
+"""The key that marks the body of a `LedgerEntry.is_member`. It sorts first, so a query need not search the body."""
+
 _MAX_NAME_LENGTH = 400  # characters; PostgreSQL cannot index much more
 _SMALL_BLOB_BYTES = 1 << 14  # a larger one gets a statement of its own, which limits the size of statements
 _COUNT_WRITE = """
@@ -81,7 +84,18 @@ def _entry_row(entry: LedgerEntry, workspace: str, codec: RowCodec) -> Row:
     name, body = codec.entry(entry)
     if (indexed := indexable(name)) != name:
         body["name"] = name
+    if entry.is_member:
+        body[MEMBER_KEY] = _archive_digest(entry.claims[0].along[0].identity)
     return workspace, entry.key.scope, entry.key.kind, indexed, entry.version + 1, dumps(body), ""
+
+
+def member_prefix(archive: str) -> str:
+    """Return the text with which the body of each member of `archive` begins."""
+    return dumps({MEMBER_KEY: _archive_digest(archive)}).removesuffix("}")
+
+
+def _archive_digest(archive: str) -> str:
+    return hashlib.sha256(archive.encode("utf-8", "surrogatepass")).hexdigest()[:20]
 
 
 def _document_statements(transaction: Transaction, workspace: str) -> Iterator[Statement]:

@@ -24,6 +24,7 @@ from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretF
 from pyplay.language.templating.secrecy.short import SecretPair
 from pyplay.language.templating.secrets import DerivedWord, SecretWord
 from pyplay.language.templating.vault_values import DecryptedText
+from pyplay.plan.model.packed_diffs import ChunkedText, PackedDiffs
 from pyplay.plan.model.records import PARTS, RECORDS, STORED_FIELD_NAMES, TAGS_OF_0_1, stored_fields
 from pyplay.plan.model.values import Pending
 from pyplay.tasks.contract.value_types import JSON_SCALARS, ValueType, makers_by_tag, tagged, text_parts
@@ -31,6 +32,7 @@ from pyplay.tasks.contract.value_types import JSON_SCALARS, ValueType, makers_by
 _TAG = "$"  # `{"$": "step", "address": …}` is a record, and `{"$": "date", "v": […]}` a value with its arguments
 _ROW = "@"  # `{"@": 3}` is the value of row 3, counted from 0
 _TUPLE = "()"  # `{"()": [1, 2]}` is a tuple
+_CHUNKS = "chunks"  # the tag of a `ChunkedText`, whose chunks are rows
 _RESERVED_KEYS = (_TAG, _ROW, _TUPLE)
 _dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
@@ -44,6 +46,8 @@ _TAGS: Mapping[type, str] = {
 _TYPES: Mapping[type, tuple[str, ValueType]] = {
     **tagged(_TAGS),
     DerivedWord: ("secret-word", ValueType(text_parts, SecretWord)),  # the format has one tag for both
+    ChunkedText: (_CHUNKS, ValueType(lambda value: list(value.chunks), ChunkedText)),
+    PackedDiffs: ("diffs", ValueType(lambda value: list(value.stored), PackedDiffs)),
     Pending: ("unknown", ValueType(lambda value: [value.reason, value.text], Pending)),
 }
 _RECORD_TAGS = {kind: tag for tag, kind in RECORDS.items()}
@@ -130,6 +134,8 @@ class _Encoder:
         if kind is dict and value.keys().isdisjoint(_RESERVED_KEYS) and {str}.issuperset(map(type, value)):
             data = {key: item if item.__class__ in JSON_SCALARS else self.data(item) for key, item in value.items()}
             return self._share(value, data) if self._share_maps else data
+        if kind is ChunkedText:
+            return {_TAG: _CHUNKS, "v": [self._share(chunk, chunk) for chunk in value.chunks]}
         if kind in _TYPES:
             tag, value_type = _TYPES[kind]
             return {_TAG: tag, "v": self.data(value_type.parts(value))}

@@ -23,7 +23,7 @@ from pyplay.plan.model.overview import NO_OVERVIEW, Overview
 from pyplay.plan.model.removals import Orphans
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
     from pyplay.ledger.resources.model import Resource, ResourceId
@@ -184,7 +184,7 @@ class Step:
         settled: Whether no earlier step can affect what the probe saw.
         reason: Why the step is undecided, unsettled or a failure.
         answer: A result that the apply reuses instead of running the step again.
-        diffs: The changes to file contents, in the format of a result's `diff`.
+        diffs: The changes to file contents, in the format of a result's `diff`. See `packed_diffs`.
         partial_text: The text of a file whose content is only partly known, with placeholders (see `values`).
         transfer: What `synchronize` sends and deletes.
         harmless: The step counts as no change, whether or not it runs. Examples are an undecided `stat`, and a command
@@ -236,7 +236,7 @@ class Step:
     settled: bool = True
     reason: str = ""
     answer: ResultView | None = None
-    diffs: tuple[Mapping[str, Any], ...] = ()
+    diffs: Sequence[Mapping[str, Any]] = ()
     partial_text: str = ""
     transfer: Transfer | None = None
     harmless: bool = False

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import SECRET_TEXT
+from pyplay.plan.model.packed_diffs import packed
 from pyplay.report.secret_files import HAD_SECRET, path_in
 
 if TYPE_CHECKING:
@@ -85,7 +86,7 @@ def _marked(step: Step, files: SecretFiles) -> Step:
         for resource in (*step.resources, *step.outlook.preview):
             sources += (*resource.writes, *resource.reads)
     diffs = tuple({**diff, HAD_SECRET: True} if files.covers(diff, names, sources) else diff for diff in step.diffs)
-    return step if diffs == step.diffs else replace(step, diffs=diffs)
+    return step if diffs == step.diffs else replace(step, diffs=packed(diffs))
 
 
 def file_names(step: Step) -> list[str]:

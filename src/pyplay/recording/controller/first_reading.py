@@ -21,6 +21,7 @@ from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.readings import Reading, changed_files, manifest_of, unread_paths
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Entries
 from pyplay.plan.model.reports import claimant_of, key_of
 from pyplay.plan.model.steps import Verdict
@@ -91,11 +92,15 @@ def _may_change_files(step: Step) -> bool:
 
 def _intact_part(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Intact:
     drifted = changed_since_apply(entry, own_attributes(answer.observed[entry.key]))
+    is_missing = answer.observed[entry.key] is None and kind_of(entry.key.kind).is_container
     if EXISTS in drifted:
-        return Intact()
+        return Intact(is_missing=is_missing)
     attributes = {name for claim in entry.claims for name in claim.watched}.difference(drifted)
     files = set[str]()
     if tree := answer.trees.get(entry.key):
-        manifest = manifest_of(entry, ledger.content) or {}
+        stored = manifest_of(entry, ledger.content)
+        manifest = stored or {}
         files = set(manifest).difference(changed_files(manifest, tree.states), unread_paths(manifest, tree.states))
-    return Intact(frozenset(attributes), frozenset(files), is_whole=not drifted)
+        if entry.key.kind == "archive" and stored is not None:
+            is_missing = all(tree.states.get(path, "unread") is None for path in manifest.keys() - {entry.key.id.file})
+    return Intact(frozenset(attributes), frozenset(files), is_whole=not drifted, is_missing=is_missing)

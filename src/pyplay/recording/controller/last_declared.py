@@ -124,7 +124,7 @@ def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
         return
     last_wanted = LastWanted(ledger, plan.ledger.stack)
     for removal in _orphan_removals(plan):
-        runs = (last_wanted.of(claim.host, claim.order) for claim in removal.claims)
+        runs = (last_wanted.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
         if newer := next((run for run in runs if run.serial > plan.ledger.serial), None):
             yield f"{removal.entry.shown} was still declared in the newer run {newer.name}"
 

@@ -146,12 +146,13 @@ class TreeTasks(NamedTuple):
 class Intact(NamedTuple):
     """The `attributes` of a resource, and the `files` of its manifest, that had not drifted when the apply began.
 
-    `is_whole` says that no attribute had.
+    `is_whole` says that no attribute had. `is_missing` says that the host lacked the resource, or all of its files.
     """
 
     attributes: frozenset[str] = frozenset()
     files: frozenset[str] = frozenset()
     is_whole: bool = False
+    is_missing: bool = False
 
 
 def managed_in_tree(claim: Claim) -> frozenset[str]:

@@ -40,7 +40,7 @@ from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_documents
-from pyplay.ledger.selection import Selection
+from pyplay.ledger.selection import Entries, Selection
 from pyplay.plan.model.checkout import Checkout
 from pyplay.recording.worker.attachments import notes_of, reads_of
 
@@ -232,7 +232,8 @@ class Renewals:
         """Yield the stack's scopes, each with a view that has its records, and its entries if this run needs them."""
         for group in in_groups(self._ledger.scopes(self._stack)):
             records = {(RENEWALS, dumps([self._stack, scope])) for scope in group}
-            view = prefetched(self._ledger, Selection(scopes=self._asked_for.keys() & group, documents=records))
+            selection = Selection(self._asked_for.keys() & group, Entries.WITHOUT_MEMBERS, documents=records)
+            view = prefetched(self._ledger, selection)
             for scope in group:
                 yield scope, view
 
@@ -245,7 +246,7 @@ class Renewals:
         with_record = {order for record in records for order in record["claims"]}
         asked_for = defaultdict[str, list[int]](list)
         not_asked_for = self._not_asked_for[scope]
-        for entry in view.entries(scope).values():
+        for entry in view.entries_without_members(scope).values():
             not_asked_for.update(claim.order for claim in entry.ended)
             has_unasked_groups = _has_unasked_groups(entry)
             for claim in entry.claims:

@@ -75,9 +75,9 @@ class KnownClaims:
 
 
 def entries_in(ledger: Ledger, scope: str) -> list[LedgerEntry]:
-    """Return the entries of `scope`, or none if the ledger cannot be read."""
+    """Return the entries of `scope` without the members of archives, or none if the ledger cannot be read."""
     try:
-        return list(ledger.entries(scope).values())
+        return list(ledger.entries_without_members(scope).values())
     except LedgerError:  # treat everything as unrecorded; the controller reports the error
         return []
 

@@ -79,7 +79,7 @@ class LedgerView:
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
 
         # What this worker has learned.
-        self.reads = RoundReads(ledger, Entries.ALL if records else Entries.TAINTED_OR_PROTECTED)
+        self.reads = RoundReads(ledger, Entries.WITHOUT_MEMBERS if records else Entries.TAINTED_OR_PROTECTED)
         self.machines = SeenMachines(self.reads, records=records)  # who has answered this worker
         self._claims = KnownClaims(self.reads, stack, self.machines)
         self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address

@@ -133,7 +133,8 @@ class ScopeClaims:
         An input is missing if a read record has it and the plan does not, so each record may point to other tasks.
         """
         claims = ((entry, claim) for entry in self._entries for claim in entry.claims if claim.stack == self.stack)
-        distinct_records = dict.fromkeys(self._coverage.records.of(entry, claim) for entry, claim in claims)
+        records = (self._coverage.records.of(entry, claim) for entry, claim in claims if not claim.is_of_member)
+        distinct_records = dict.fromkeys(records)
         used: dict[ResourceId, str] = {}
         for doubted in dict.fromkeys(map(self._coverage.tasks_with_doubts, distinct_records)):
             for host in self._hosts:

@@ -16,6 +16,7 @@ from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Ownership
 from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.selection import Entries
 from pyplay.plan.model.basis import hosts_by_scope, planned_hosts
 from pyplay.plan.model.removals import Advice, Disposition, Orphans, Removal
 from pyplay.plan.model.steps import Verdict
@@ -42,10 +43,12 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
+def search_ledger(
+    remover: Remover, plan: Plan, basis: Basis, trace: Trace, *, with_members: bool
+) -> tuple[Orphans, list[Removal]]:
     """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt.
 
-    `plan` must cover the whole playbook.
+    `plan` must cover the whole playbook. Unless `with_members` is true, an archive stands for its files.
     """
     project = remover.project
     ledger = remover.ledger
@@ -67,8 +70,8 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     # Skip the scopes whose entries may describe another machine than the one that has their name now.
     scopes = _covered_scopes(remover, basis.stack, acting_hosts) - set(basis.void)
     coverage.records.expect(basis.stack, scopes)
-    for scope, view in each_scope(ledger, sorted(scopes)):
-        recorded = view.entries(scope)
+    for scope, view in each_scope(ledger, sorted(scopes), Entries.ALL if with_members else Entries.WITHOUT_MEMBERS):
+        recorded = view.entries(scope) if with_members else view.entries_without_members(scope)
         left_keys = {key for key, entry in recorded.items() if entry.ended}
         entries = reopened(recorded.values(), is_asked_for)
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries)
@@ -86,7 +89,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
             (claim.host, claim.order)
             for entry in entries
             for claim in entry.claims
-            if in_scope.is_unwanted(entry, claim)
+            if not claim.is_of_member and in_scope.is_unwanted(entry, claim)
         )
         if not prunes:
             continue

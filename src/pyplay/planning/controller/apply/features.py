@@ -18,6 +18,7 @@ from pyplay.recording.controller.rebuilt_hosts import findings_of_rebuilt
 from pyplay.recording.controller.refresh import LastReading
 from pyplay.recording.controller.step_signatures import AppliedSteps
 from pyplay.recording.controller.unread_trees import UnreadTrees
+from pyplay.recording.controller.vanished import forget_vanished
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -94,6 +95,8 @@ class Readings(ApplyFeature):
         if refreshes:
             self._reading.intact = read_unchecked(apply.project, ledger, stack, apply.plan)
         if not self._has_removals:
+            missing = (key for key, intact in self._reading.intact.items() if intact.is_missing)
+            forget_vanished(ledger, stack, apply.plan, missing)
             apply.before_disconnecting = partial(self._reading.read_in, may_read=apply.guard.may_read)
 
     def result_received(self, result: TaskResult) -> None:

@@ -31,6 +31,7 @@ from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.conditions import any_of, truth_of
 from pyplay.plan.model.forecast import OPAQUE, REFRESHED, UNSEEN, Effect
+from pyplay.plan.model.packed_diffs import packed
 from pyplay.plan.model.read_only_tasks import is_declared, suggested_declaration
 from pyplay.plan.model.steps import WHOLE_TASK, Expectation, Outlook, Step, Verdict
 from pyplay.plan.model.traits import refresh_options, restarts
@@ -203,7 +204,7 @@ def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:
         resources = tuple(each for each in resources if each.changes)
     diffs = tuple(each for preview in previews for each in preview.diffs)
     # Without a new diff the old one stays, since an apply shows from it how a file was edited after the plan.
-    return replace(step, outlook=replace(step.outlook, preview=resources), diffs=diffs or step.diffs)
+    return replace(step, outlook=replace(step.outlook, preview=resources), diffs=packed(diffs) or step.diffs)
 
 
 class Reach(NamedTuple):

@@ -22,6 +22,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.plan.model import traits
 from pyplay.plan.model.forecast import NEW_FACTS
+from pyplay.plan.model.packed_diffs import packed
 from pyplay.plan.model.steps import Step, Verdict
 from pyplay.plan.model.values import to_stored
 from pyplay.plan.snapshot.observations import read_clock_again
@@ -64,7 +65,7 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     if answer.get("skipped") and verdict is Verdict.ACTION:  # it has no check mode, so the apply has nothing to compare
         draft.recorder.calls.clear()
     harmless = verdict is Verdict.ACTION and draft.is_harmless(args)
-    diffs = draft.probe.current_diffs(answer)
+    diffs = packed(draft.probe.current_diffs(answer))
     step = draft.new_step(
         verdict, settled=not reason, reason=reason, harmless=harmless, diffs=diffs, transfer=draft.probe.transfer
     )
