@@ -299,7 +299,7 @@ class LedgerEntry:
 
         Only removals need such entries. For all other purposes, the archive's entry stands for them.
         """
-        if len(self.claims) != 1 or self.tainted or self.pending or self.accepted:
+        if len(self.claims) != 1 or self.attributes is None or self.tainted or self.pending or self.accepted:
             return False
         claim = self.claims[0]
         has_secrets = claim.secret or not _USUAL_SECRETS.issuperset(self.secret)

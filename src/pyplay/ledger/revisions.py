@@ -17,11 +17,12 @@ from pyplay.ledger.prefetch import in_groups
 from pyplay.ledger.store.statements import statements_for
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
+    from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.ledger.store.sql import Ledger
 
 BLOB_PREFIX = "revision "
+_LARGE_BYTES = 1 << 16  # the document has the sizes only of files that are larger
 
 
 def has_revision(ledger: Ledger, name: str) -> bool:
@@ -45,7 +46,8 @@ def save_revision(ledger: Ledger, name: str, manifest: str, files: Mapping[str, 
         sharing = [other for other in others if not contents.keys().isdisjoint(other.body["blobs"])]
         stored = {blob for other in sharing for blob in other.body["blobs"]}
         blobs = {blob: codec.content(contents[blob])[1] for blob in contents.keys() - stored}
-        body = {"index": index_name, "blobs": sorted(contents)}
+        sizes = {blob: len(content) for blob, content in contents.items() if len(content) > _LARGE_BYTES}
+        body = {"index": index_name, "blobs": sorted(contents), "sizes": sizes}
         return Transaction(put=[replace(document, body=body)], blobs=blobs, unchanged=sharing)
 
     update(ledger, transaction)
@@ -62,6 +64,16 @@ def load_revision(ledger: Ledger, name: str) -> tuple[str, dict[str, bytes]] | N
         return None
     manifest, files = json.loads(contents[body["index"]])
     return manifest, {path: contents[key] for path, key in files.items()}
+
+
+def added_sizes(ledger: Ledger, names: Sequence[str]) -> Iterator[int]:
+    """Yield for each revision the bytes of its large files, without those that a revision earlier in `names` has."""
+    stored = {document.name: document.body.get("sizes", {}) for document in ledger.documents(REVISION)}
+    counted: set[str] = set()
+    for name in names:
+        sizes: Mapping[str, int] = stored.get(name, {})
+        yield sum(sizes[blob] for blob in sizes.keys() - counted)
+        counted.update(sizes)
 
 
 def drop_revisions(ledger: Ledger, names: Collection[str]) -> None:

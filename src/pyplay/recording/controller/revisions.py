@@ -7,14 +7,14 @@ names the run that it `rolls_back_to`.
 from __future__ import annotations
 
 import shlex
-from itertools import takewhile
+from itertools import accumulate, islice, takewhile
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import MOVES
 from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.moves import Move, apply_moves
-from pyplay.ledger.revisions import drop_revisions, has_revision
+from pyplay.ledger.revisions import added_sizes, drop_revisions, has_revision
 from pyplay.ledger.runs import RunRecord, read_runs
 
 if TYPE_CHECKING:
@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 KEPT_REVISIONS = 20
 """How many revisions of each stack are kept. The newest one that has succeeded is kept in any case."""
+_KEPT_OF_ANY_SIZE = 3
+_MAX_OLDER_BYTES = 100 << 20  # for the files that only the older revisions have
 
 
 def runs_by_stack(ledger: Ledger) -> dict[str, list[RunRecord]]:
@@ -52,7 +54,10 @@ def expire_revisions(ledger: Ledger, stack: str, undo_runs: int) -> None:
     kept = min(undo_runs + 1, KEPT_REVISIONS) if undo_runs else KEPT_REVISIONS
     runs = [run for run in reversed(runs_by_stack(ledger).get(stack, ())) if run.revision]
     last_good = next((run.revision for run in runs if run.succeeded), "")
-    drop_revisions(ledger, set([*dict.fromkeys(run.revision for run in runs)][kept:]) - {last_good})
+    names = [*dict.fromkeys(run.revision for run in runs)]
+    older_sizes = islice(added_sizes(ledger, names), _KEPT_OF_ANY_SIZE, None)
+    affordable = _KEPT_OF_ANY_SIZE + sum(total <= _MAX_OLDER_BYTES for total in accumulate(older_sizes))
+    drop_revisions(ledger, set(names[min(kept, affordable) :]) - {last_good})
 
 
 class Target(NamedTuple):

@@ -28,7 +28,6 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Plan
 
@@ -73,7 +72,7 @@ class _Search:
             path = PurePosixPath(entry.key.id.file)
             is_inside = not gone_paths.isdisjoint(map(str, (path, *path.parents)))
             is_of_gone_archive = all(claim.is_of_member and claim.along[0] in gone for claim in entry.claims)
-            if (entry.key.id in gone or is_inside or is_of_gone_archive) and not self._may_return(entry):
+            if entry.key.id in gone or is_inside or is_of_gone_archive:
                 yield entry
 
     def _is_obsolete(self, entry: LedgerEntry) -> bool:
@@ -81,21 +80,19 @@ class _Search:
         kind = kind_of(entry.key.kind)
         if not (kind.affects_one_path or kind.is_tree) or not entry.is_readable or entry.key in self._planned:
             return False
+        if entry.attributes is None:  # a task has deleted it, and the plan's orphans release such an entry
+            return False
         return bool(entry.claims) and all(map(self._has_ended, entry.claims))
 
     def _has_ended(self, claim: Claim) -> bool:
         # A lifecycle rule may protect the resource, or have a prune run an action.
-        if claim.stack != self._stack or claim.lifecycle:
+        if claim.stack != self._stack or claim.lifecycle or not claim.present:
             return False
         if claim.is_of_member:
             return True
         if (claim.host, claim.order) not in self._unwanted:
             return False
         return self._last_wanted.of(claim.host, claim.order).name < self._previous_runs.get(claim.host, "")
-
-    def _may_return(self, entry: LedgerEntry) -> bool:
-        """Whether a task has deleted the resource in a run that can still be undone."""
-        return not all(claim.present for claim in entry.claims) and entry.run in self._undoable_runs
 
     @cached_property
     def _planned(self) -> set[Key]:
@@ -107,17 +104,9 @@ class _Search:
         return LastWanted(self._ledger, self._stack)
 
     @cached_property
-    def _runs(self) -> list[RunRecord]:
-        return read_runs(self._ledger)
-
-    @cached_property
-    def _undoable_runs(self) -> set[str]:
-        return {run.name for run in self._runs if not run.trimmed}
-
-    @cached_property
     def _previous_runs(self) -> dict[str, str]:
         """By host, the stack's latest run that has not been undone. The present one has not seen any host yet."""
-        runs = (run for run in self._runs if run.stack == self._stack and not (run.reverts or run.undone))
+        runs = (run for run in read_runs(self._ledger) if run.stack == self._stack and not (run.reverts or run.undone))
         return {host: run.name for run in runs for host in run.seen}
 
 
