@@ -4,7 +4,7 @@
 
 Each deployment unpacks a new archive into a directory of its own on the local machine, edits a file, and switches a
 link. A command then deletes all but the newest `--keep` releases. The figures are those of the whole process tree.
-One measurement is noisy, so the second and the last deployment are repeated from copies, and the lowest figures count.
+One measurement is noisy, so the second and the last deployment are repeated from copies at the end.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ import io
 import shutil
 import tarfile
 import tempfile
+from itertools import product
 from pathlib import Path
 
 from contestants import Call, with_ledger
@@ -57,17 +58,17 @@ def deploy(state: Path, release: int, keep: int) -> dict[str, float]:
     return measure_controller(Call(call.command, environment), state / "project")[0]
 
 
-def best_of(state: Path, release: int, keep: int, runs: int) -> dict[str, float]:
-    """Make the same deployment `runs` times, each from the present `state`. Return the lowest figures."""
-    saved = state.with_name("saved")
-    shutil.copytree(state, saved, symlinks=True)
-    figures = [deploy(state, release, keep)]
-    for _ in range(runs - 1):
+def compare(state: Path, saved: dict[int, Path], keep: int, runs: int) -> None:
+    """Repeat two deployments alternately, each from the copy that was `saved` before it. Print their lowest figures."""
+    figures: dict[int, list[dict[str, float]]] = {release: [] for release in saved}
+    for _, release in product(range(runs), saved):
         shutil.rmtree(state)
-        shutil.copytree(saved, state, symlinks=True)
-        figures.append(deploy(state, release, keep))
-    shutil.rmtree(saved)
-    return {name: min(each[name] for each in figures) for name in ("cpu", "peak_mb")}
+        shutil.copytree(saved[release], state, symlinks=True)
+        figures[release].append(deploy(state, release, keep))
+    cpu = [min(each["cpu"] for each in figures[release]) for release in saved]
+    memory = [min(each["peak_mb"] for each in figures[release]) for release in saved]
+    print(f"\nCPU time: second {cpu[0]:.2f} s, last {cpu[-1]:.2f} s, last / second {cpu[-1] / cpu[0]:.2f}")
+    print(f"memory: second {memory[0]:.0f} MB, last {memory[-1]:.0f} MB, last / second {memory[-1] / memory[0]:.2f}")
 
 
 def replay(state: Path, options: argparse.Namespace) -> None:
@@ -78,20 +79,16 @@ def replay(state: Path, options: argparse.Namespace) -> None:
     (project / "site.yml").write_text(PLAYBOOK)
     (project / "hosts").write_text("web1 ansible_connection=local ansible_python_interpreter=auto_silent\n")
     print("| deployment | CPU, s | memory, MB | ledger, MB |\n" + "|---:" * 4 + "|", flush=True)
-    compared: list[dict[str, float]] = []
+    saved = {release: state.with_name(f"before-{release}") for release in (2, options.deployments)}
     for release in range(1, options.deployments + 1):
         write_archive(project / "app.tar.gz", release, options.files)
-        is_compared = release in (2, options.deployments)
-        if is_compared:
-            figures = best_of(state, release, options.keep, options.runs)
-            compared.append(figures)
-        else:
-            figures = deploy(state, release, options.keep)
-        if is_compared or release % 10 == 0:
+        if release in saved:
+            shutil.copytree(state, saved[release], symlinks=True)
+        figures = deploy(state, release, options.keep)
+        if release in saved or release % 10 == 0:
             size = (state / "ledger.db").stat().st_size / 2**20
             print(f"| {release} | {figures['cpu']:.2f} | {figures['peak_mb']:.0f} | {size:.0f} |", flush=True)
-    second, last = compared[0], compared[-1]
-    print(f"| last / second | {last['cpu'] / second['cpu']:.2f} | {last['peak_mb'] / second['peak_mb']:.2f} | |")
+    compare(state, saved, options.keep, options.runs)
 
 
 def main() -> None:

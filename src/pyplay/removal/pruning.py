@@ -263,7 +263,7 @@ def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
     wanted = LastWanted(recording.ledger, recording.stack)
 
     def is_outdated(removal: Removal) -> bool:
-        runs = (wanted.of(claim.host, claim.order) for claim in removal.claims)
+        runs = (wanted.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
         return any(run.serial > recording.planned_serial and run.name != recording.run for run in runs)
 
     current = (
