@@ -131,7 +131,10 @@ def test_a_connection_lost_between_tasks_is_made_again(lab) -> None:
   tasks:
     - command: echo before
     # Not `pkill -u deploy`: before that command, pyplay closes the user's connection itself.
-    - shell: "p=$(pgrep -u deploy -f 'sshd(-session)?: deploy') && kill $p && while kill -0 $p; do sleep 0.05; done"
+    # The connection stays open until the session's privileged parent has exited too.
+    - shell: |
+        p=$(pgrep -u deploy -f 'sshd(-session)?: deploy') && parent=$(ps -o ppid= -p $p) && kill $p || exit
+        while kill -0 $p || kill -0 $parent; do sleep 0.05; done
       delegate_to: h1root
     - command: echo after
 """, inventory=lab.inventory(hosts="h1", extra="[aside]\nh1root ansible_host=198.18.0.11 ansible_user=root"))  # fmt: skip
