@@ -64,7 +64,7 @@ def read_after_removals(remover: Remover, stack: str) -> None:
     """
     edit_records(remover.ledger, stack, replacing_command_paths({removal.claim.host for removal in remover.done}, ()))
     reading = LastReading(remover.project, remover.ledger, stack)
-    reading.read_after_removals(remover.done, remover.guard)
+    reading.read_after_removals(remover.done, [remover.baselines], remover.guard)
     for note in reading.record():
         remover.console.write_note(note)
 

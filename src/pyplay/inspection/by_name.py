@@ -5,7 +5,6 @@ Every comparison with a host starts here. The callers differ only in the baselin
     the plan's observations         before an apply (`planning.worker.apply.comparing`)
     the last apply's readings       before and after an apply, and for drift (`state_reader`)
     the intents of a crashed run    during its recovery (`state_reader`)
-    the states of observed files    for drift (`state_reader`)
 """
 
 from __future__ import annotations

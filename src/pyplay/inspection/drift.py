@@ -11,14 +11,20 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.inspection.baseline_update import BaselineUpdate, headers_of
 from pyplay.inspection.comparing import compare, with_drift_accepted
 from pyplay.inspection.drift_report import MachineReport, document_of, masked
 from pyplay.inspection.machine_state import MachineState
-from pyplay.inspection.observed import accept_observed, observed_by_machine
+from pyplay.inspection.observed import observed_by_machine
 from pyplay.inspection.readers import DriftReaders
+from pyplay.inspection.scanning import Scanner
 from pyplay.inspection.state_reader import Baseline, StateReader, deciding_claim
+from pyplay.inspection.unmanaged import describe_changes
+from pyplay.ledger.documents import OBSERVED
+from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.host_records import Edit, edit_records, no_longer_rebuilt, read_records
 from pyplay.ledger.model import CONTROLLER, SECRET_TEXT, Transaction
+from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import GROUP_SIZE, prefetched, with_blobs
 from pyplay.ledger.readings import manifest_digests
 from pyplay.ledger.selection import Selection
@@ -29,7 +35,7 @@ if TYPE_CHECKING:
 
     from pyplay.executor.zygote import Zygote
     from pyplay.ledger.host_records import CommandPath, HostRecord
-    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
@@ -40,7 +46,8 @@ if TYPE_CHECKING:
 class DriftCheck:
     """One check of what `ledger` records for `hosts`, in `stack` or in all stacks. The methods raise AuthorError.
 
-    `is_given_up` says of a changed entry, and of whether its resource is gone, that no task wants it as it was.
+    `is_given_up` says of a changed entry, and of whether only a task could object to the change, that no task wants
+    it as it was.
 
     Attributes:
         scopes: The scopes whose entries each machine reads.
@@ -59,12 +66,16 @@ class DriftCheck:
         for record in self._records:
             for command_path in record.command_paths:
                 self._command_paths[command_path.machine].append(command_path)
-        self._observed = observed_by_machine(ledger, stack, self._hosts)
-        self.scopes: dict[str, list[str]] = {machine: [] for machine in (*self._command_paths, *self._observed)}
+        observed = observed_by_machine(ledger, stack, self._hosts)
+        self.scopes: dict[str, list[str]] = {machine: [] for machine in (*self._command_paths, *observed)}
         self._not_in_inventory: list[str] = []
         for scope in ledger.scopes(stack):
             self._assign(scope)
+        self._headers = headers_of(ledger, {*self._hosts, *self.scopes} if project.settings.watched_directories else ())
+        applied = self._hosts if stack is None else {record.host for record in self._records}
+        self.scopes = {machine: [] for machine in applied if self._headers.get(machine)} | self.scopes
         self._reports: dict[str, MachineReport] = {}
+        self._given_up: set[Key] = set()
 
     def _assign(self, scope: str) -> None:
         """Decide which machines read `scope`, if it belongs to the hosts."""
@@ -90,7 +101,7 @@ class DriftCheck:
         With `accepts`, also write the drift to the ledger. With `diffs`, an edited file has a `diff`.
         """
         project = self._project
-        self._check(accepts=accepts, diffs=diffs, zygote=project.caller.zygote)
+        self._check(self._scanners(), accepts=accepts, diffs=diffs, zygote=project.caller.zygote)
         document = document_of(self._reports, accepted=accepts)
         # A host that the inventory lacks may have been retired. Only a whole inventory of these machines can say so.
         is_related = project.options.limit or not project.inventory.hosts.keys().isdisjoint(self._reports)
@@ -102,17 +113,26 @@ class DriftCheck:
 
     def for_status(self) -> dict[str, Any]:
         """Check the hosts after another command, and return the same data for counting. Secrets are not masked."""
-        self._check(accepts=False, diffs=False, zygote=None)
+        self._check({}, accepts=False, diffs=False, zygote=None)
         return document_of(self._reports, accepted=False)
 
-    def _check(self, *, accepts: bool, diffs: bool, zygote: Zygote | None) -> None:
+    def _scanners(self) -> dict[str, Scanner]:
+        """Return the scanners by machine. One without a route takes that of the machine's resources."""
+        settings = self._project.settings
+        return {
+            machine: Scanner.of(settings, header.route if header else {})
+            for machine, header in self._headers.items()
+            if header or machine != CONTROLLER
+        }
+
+    def _check(self, scanners: Mapping[str, Scanner], *, accepts: bool, diffs: bool, zygote: Zygote | None) -> None:
         ledger = self._ledger
         size = self._project.settings.max_diff_size if diffs else None
         readers = DriftReaders(ledger, self._stack, self._hosts)
         calls: dict[str, Any] = {}
         for machine, scopes in self.scopes.items():
-            paths, files = self._command_paths[machine], self._observed.get(machine, ())
-            reader = StateReader(ledger, machine, Baseline.READINGS, (), paths, files, max_diff_size=size)
+            paths, scanner = self._command_paths[machine], scanners.get(machine)
+            reader = StateReader(ledger, machine, Baseline.READINGS, (), paths, scanner, max_diff_size=size)
             calls[machine] = partial(readers.run, reader, scopes)
 
         unreported: dict[str, MachineState | DirectCallFailure] = {}
@@ -135,7 +155,9 @@ class DriftCheck:
         states = [answer for answer in answers.values() if isinstance(answer, MachineState)]
         self._note_secret_files(states)  # before accepting replaces the digests of the layouts
         trees = ledger.find([key for state in states for key in state.trees]).values()
-        selection = Selection(scopes={scope for machine in answers for scope in self.scopes[machine]})
+        changed = [state.machine for state in states if state.changed_files]
+        scopes = {scope for machine in answers for scope in self.scopes[machine]}.union(changed)
+        selection = Selection(scopes=scopes, documents={(OBSERVED, machine) for machine in changed})
         view = with_blobs(prefetched(ledger, selection), manifest_digests(trees))
         for machine, answer in answers.items():
             report = self._reports[machine] = MachineReport()
@@ -144,10 +166,16 @@ class DriftCheck:
                 report.reason = answer.reason
                 continue
             self._compare_entries(view, answer, report, accepts=accepts)
-            report.add_other_findings(answer)
+            report.add_other_findings(answer, accepts=accepts)
+            if answer.changed_files:
+                entries = [entry for entry in view.entries(machine).values() if entry.key not in self._given_up]
+                observed = ObservedFiles(view, machine).files
+                report.add_unmanaged(*describe_changes(answer.changed_files, entries, report.drifted_files, observed))
             if accepts:
-                accept_observed(view, answer)
+                scans = {machine: answer.scan} if answer.scan else {}
+                list(BaselineUpdate(self._project.settings, ledger).record(scans, accepts_all=True))
                 self._forget_drifted_paths(answer)
+            answer.scan = None
             for results in (answer.observed, answer.versions, answer.differences, answer.trees):
                 results.clear()  # saves memory: all answers are held until the last one arrives
 
@@ -169,9 +197,15 @@ class DriftCheck:
         writer = Writer(view, "")
         for entry in sorted(entries, key=lambda entry: entry.shown):
             comparison = compare(view, entry, answer)
-            if comparison.has_drifted and self._is_given_up(view, entry, comparison.is_gone):
+            # Only a task can want a resource to exist, to be absent, or to have what a repeated call would give it.
+            needs_task = comparison.is_gone or EXISTS in comparison.names or entry.key in answer.unmet
+            if comparison.has_drifted and self._is_given_up(view, entry, needs_task):
+                self._given_up.add(entry.key)
                 continue
             report.add_entry(entry, comparison, answer.diffs.get(entry.key, {}))
+            if comparison.has_drifted:
+                tree = answer.trees.get(entry.key)
+                report.drifted_files.update((entry.key.id.file, *(tree.states if tree else ())))
             if comparison.has_drifted and accepts:
                 user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
                 accepted = with_drift_accepted(view, entry, answer, comparison, transaction)

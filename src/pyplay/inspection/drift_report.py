@@ -16,13 +16,12 @@ from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
+    from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from pyplay.inspection.comparing import Comparison
     from pyplay.inspection.machine_state import MachineState
     from pyplay.ledger.host_records import HostRecord
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.observed_files import ObservedFile
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
@@ -33,6 +32,7 @@ _REPLACED = (
     "if the host was rebuilt, apply its playbooks; if only its address changed, run `pyplay ledger rebind`"
 )
 _REBUILT = "the host was rebuilt, and this stack has not been applied since"
+_NO_BASELINE = "unmanaged changes are not checked until an apply or `pyplay drift --accept` records a baseline"
 _COPIED_TREE = "rsync copied these files from another machine; run `pyplay plan` to check them"
 
 
@@ -47,6 +47,8 @@ class MachineReport:
         self._drifted: list[_Resource] = []
         self._not_probed: list[_Resource] = []
         self._notes: list[_Resource] = []
+        self.drifted_files: set[str] = set()
+        self._watched: dict[str, Any] = {}  # the keys about the watched directories
 
     def add_entry(self, entry: LedgerEntry, comparison: Comparison, diff: Mapping[str, Any]) -> None:
         """Add a resource. `diff` is unformatted, and empty unless the resource is an edited file."""
@@ -60,8 +62,8 @@ class MachineReport:
         if comparison.note:
             self._notes.append(_describe_entry(entry) | {"reason": comparison.note})
 
-    def add_other_findings(self, answer: MachineState) -> None:
-        """Add all of `answer` but its entries, which must have been added."""
+    def add_other_findings(self, answer: MachineState, *, accepts: bool) -> None:
+        """Add all of `answer` but its entries and its changed files."""
         if answer.is_replaced:
             self.status, self.reason = "replaced", _REPLACED
         for path, is_done in answer.commands.items():
@@ -72,19 +74,17 @@ class MachineReport:
                 self._unchanged += 1
             elif is_done is False:
                 reason = f"this path is the task's `{path.option}` argument, so the command would run again"
+                self.drifted_files.add(path.path)
                 self._add_without_attributes(resource, "gone" if path.option == "creates" else "appeared", reason)
             else:
                 self._not_probed.append(resource | is_done._asdict())
+        if answer.scan or answer.unwatched:
+            problems = [*answer.unwatched, *(() if answer.has_baseline or accepts else [_NO_BASELINE])]
+            self._watched = {"unmanaged": [], "from_packages": 0, "unwatched": problems, "warnings": answer.warnings}
 
-        # An observed file gets only a note, because programs rewrite their own files.
-        drifted = {resource["id"] for resource in self._drifted}
-        for file, found in sorted(answer.changed_files, key=lambda pair: pair[0].path):
-            if file.path not in drifted:
-                self._add_note(answer.machine, file, f"{file.difference(found)} since the task '{file.task}' ran")
-        if answer.unread_files is not None:
-            file, error = answer.unread_files
-            reason = f"files changed by commands, such as this one, were not checked ({error})"
-            self._add_note(answer.machine, file, reason)
+    def add_unmanaged(self, changes: Sequence[_Resource], packaged: int) -> None:
+        """Add the unmanaged `changes`, and the number of changed files that are as packages have installed them."""
+        self._watched |= {"unmanaged": changes, "from_packages": packaged}
 
     def add_record(self, record: HostRecord) -> None:
         """Add that a rebuilt host lacks the stack of `record`, and the trees that were copied to the host."""
@@ -100,11 +100,6 @@ class MachineReport:
         details: _Resource = {"drift": drift, "attributes": [], "reason": reason, "diff": {}, "managed_by": None}
         self._drifted.append(resource | details)
 
-    def _add_note(self, machine: str, file: ObservedFile, reason: str) -> None:
-        path = "(secret)" if file.is_hidden else file.path
-        resource = _describe(Key(machine, "path", path), [file.task], [file.host], [file.stack])
-        self._notes.append(resource | {"reason": reason, "observed": True})
-
     def as_json(self) -> dict[str, Any]:
         """Return the machine's part of the document."""
         return {
@@ -114,6 +109,7 @@ class MachineReport:
             "drifted": self._drifted,
             "not_probed": self._not_probed,
             **({"notes": self._notes} if self._notes else {}),
+            **self._watched,
             "stacks": sorted(self.stacks),
         }
 
@@ -168,6 +164,7 @@ def document_of(machines: Mapping[str, MachineReport], *, accepted: bool) -> dic
         "format_version": FORMAT_VERSION,
         "complete": not has_missed and all(report["status"] in ("probed", "replaced") for report in reports),
         "has_drift": replaced or bool(totals["drifted"] and not accepted),
+        "unmanaged_changes": sum(len(report.get("unmanaged", ())) for report in reports),
         "accepted": accepted,
         "totals": {**totals, "unchanged": sum(report["unchanged"] for report in reports)},
         "hosts": hosts,
@@ -187,6 +184,10 @@ def masked(project: Project, document: dict[str, Any]) -> dict[str, Any]:
         for resource in (*host_report["drifted"], *host_report["not_probed"], *host_report.get("notes", ())):
             if "reason" in resource:
                 resource["reason"] = hide(resource["reason"])
+        for change in host_report.get("unmanaged", ()):
+            change.update({name: hide(change[name]) for name in ("path", "written_by", "beside")})
+        for name in host_report.keys() & {"unwatched", "warnings"}:
+            host_report[name] = hide(host_report[name])
         for resource in host_report["drifted"]:
             resource["diff"] = _shown_diff(project, resource["diff"])
             for attribute in resource["attributes"]:

@@ -10,10 +10,11 @@ from pyplay.base.dataclass import dataclass
 if TYPE_CHECKING:
     from pyplay.inspection.differences import Difference
     from pyplay.inspection.prober import NotProbed
+    from pyplay.inspection.scanning import Scan
     from pyplay.inspection.trees import TreeState
+    from pyplay.inspection.unmanaged import FileChange
     from pyplay.ledger.host_records import CommandPath
     from pyplay.ledger.model import Key
-    from pyplay.ledger.observed_files import ObservedFile
     from pyplay.ledger.resources.model import Attributes
 
 
@@ -33,8 +34,11 @@ class MachineState:
         versions: The version of each ledger entry when it was read.
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
         commands: For each path in `creates` or `removes`, whether it makes its command unnecessary.
-        changed_files: The observed files that differ from their recorded state, each with its current one.
-        unread_files: If some observed files could not be read, one of them and the reason.
+        scan: The state of the watched directories, if they were read.
+        has_baseline: Whether the ledger has a baseline of all those directories.
+        changed_files: How they differ from that baseline.
+        unwatched: Why some of them could not be read.
+        warnings: The mistakes in the list of those directories.
     """
 
     machine: str
@@ -47,7 +51,8 @@ class MachineState:
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
     diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
     commands: dict[CommandPath, bool | NotProbed] = field(default_factory=dict["CommandPath", "bool | NotProbed"])
-    changed_files: list[tuple[ObservedFile, Attributes | None]] = field(
-        default_factory=list[tuple["ObservedFile", "Attributes | None"]]
-    )
-    unread_files: tuple[ObservedFile, str] | None = None
+    scan: Scan | None = None
+    has_baseline: bool = True
+    changed_files: list[FileChange] = field(default_factory=list["FileChange"])
+    unwatched: list[str] = field(default_factory=list[str])
+    warnings: list[str] = field(default_factory=list[str])

@@ -1,4 +1,4 @@
-"""Select, accept and forget the files that changed while commands ran (`ledger.observed_files`)."""
+"""Select and forget the files that changed while commands ran (`ledger.observed_files`)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from pyplay.ledger.prefetch import with_documents
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from pyplay.inspection.machine_state import MachineState
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -31,22 +30,8 @@ def observed_by_machine(ledger: Ledger, stack: str | None, hosts: Collection[str
     return by_machine
 
 
-def accept_observed(ledger: Ledger, answer: MachineState) -> None:
-    """Record the current state of the files that have changed. Raises LedgerError."""
-
-    def transaction() -> Transaction:
-        recorded = ObservedFiles(ledger, answer.machine)
-        for file, found in answer.changed_files:
-            if recorded.files.get(file.path) == file:
-                recorded.files[file.path] = file._replace(state=found)
-        return Transaction(put=[*recorded.documents()])
-
-    if answer.changed_files:
-        update(ledger, transaction)
-
-
 def forget_files(ledger: Ledger, files: Collection[tuple[str, str]]) -> None:
-    """Stop comparing `files`, which are pairs of a machine and a path. Raises LedgerError."""
+    """Drop `files`, which are pairs of a machine and a path. Raises LedgerError."""
 
     def transaction() -> Transaction:
         changes = Transaction()
@@ -61,6 +46,6 @@ def forget_files(ledger: Ledger, files: Collection[tuple[str, str]]) -> None:
 
 
 def forget_observed(ledger: Ledger, stack: str, hosts: Collection[str]) -> None:
-    """Stop comparing the files of `stack` on `hosts`, from which it has been destroyed. Raises LedgerError."""
+    """Drop the files of `stack` on `hosts`, from which it has been destroyed. Raises LedgerError."""
     by_machine = observed_by_machine(ledger, stack, hosts)
     forget_files(ledger, {(machine, file.path) for machine, files in by_machine.items() for file in files})

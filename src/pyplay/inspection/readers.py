@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.inspection.state_reader import Baseline, Request, StateReader, deciding_claim
-from pyplay.ledger import intents
+from pyplay.ledger import baselines, intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
 from pyplay.ledger.readings import manifest_digests
@@ -95,7 +95,7 @@ class DriftReaders:
         self._fetching = None
         selection = Selection(
             scopes={scope for scopes in waiting.values() for scope in scopes},
-            documents={(MACHINE, machine) for machine in waiting},
+            documents={(kind, machine) for machine in waiting for kind in baselines.KINDS},
         )
         view = prefetched(self._ledger, selection)
         rows = Fetched({scope: view.entries(scope) for scope in selection.scopes}, {}, {})

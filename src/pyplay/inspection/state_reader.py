@@ -16,8 +16,8 @@ from collections import defaultdict
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.base.dataclass import dataclass
-from pyplay.base.diagnostics.errors import BecomeError, PyplayError
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, PyplayError
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.prefixes import short_name
 from pyplay.calls.examine import Terms, examine, is_world_readable, place_of
@@ -37,8 +37,11 @@ from pyplay.inspection.prober import (
     repair_in,
 )
 from pyplay.inspection.replaying import Replayer
+from pyplay.inspection.scanning import scanning_route
 from pyplay.inspection.trees import tree_request
+from pyplay.inspection.unmanaged import find_changes
 from pyplay.language.playbook.action_table import DATA
+from pyplay.ledger.baselines import baseline_of
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.drift import NO_DIFF, changed_since_apply
@@ -52,11 +55,12 @@ from pyplay.plan.model.removals import IS_PUBLIC
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.calls.direct_mode import DirectAccess
+    from pyplay.inspection.scanning import Scanner
     from pyplay.ledger.host_records import CommandPath
     from pyplay.ledger.machines import Machine
     from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.observed_files import ObservedFile
     from pyplay.ledger.store.sql import Ledger
     from pyplay.tasks.actions.base import Remote
 
@@ -96,7 +100,7 @@ def deciding_claim(entry: LedgerEntry, stack: str | None) -> Claim | None:
 
 @dataclass(frozen=True, slots=True)
 class StateReader:
-    """The direct call that reads the `requests`, `command_paths` and `observed_files` of `machine`.
+    """The direct call that reads the `requests` and `command_paths` of `machine`, and runs its `scanner`.
 
     Without `probes`, no call is repeated, and only what can be read by name is read. With `max_diff_size`, the value of
     the setting of that name, the diffs of edited files are fetched, too.
@@ -107,7 +111,7 @@ class StateReader:
     baseline: Baseline
     requests: Sequence[Request] = ()
     command_paths: Sequence[CommandPath] = ()
-    observed_files: Sequence[ObservedFile] = ()
+    scanner: Scanner | None = None
     probes: bool = True
     max_diff_size: int | None = None
 
@@ -117,7 +121,8 @@ class StateReader:
         await visit.read_entries()
         for command_path in self.command_paths:
             visit.answer.commands[command_path] = await visit.is_done(command_path)
-        await visit.read_observed_files()
+        if self.scanner is not None:
+            await visit.scan(self.scanner)
         if self.max_diff_size is not None and not visit.answer.is_replaced:  # no diffs from what may be another machine
             await visit.add_diffs(limit=self.max_diff_size or MAX_BYTES)
         return visit.answer
@@ -289,9 +294,8 @@ class _Visit:
             elif repair := repair_in(probe, entry, claim, args, answer.versions, decides=True):
                 answer.unmet[key] = repair
 
-    async def _proven_remote(self, route_text: str) -> Remote | None:
-        """Return the connection for a route that is stored as JSON, or None if it may lead to another machine."""
-        route = json.loads(route_text)
+    async def _proven_remote(self, route: JsonObject) -> Remote | None:
+        """Return the connection for `route`, or None if it may lead to another machine."""
         identity = await self._connect.identify_to_read(route)
         return self._connect(route, check_mode=True) if is_proven(self._known, identity) else None
 
@@ -301,7 +305,7 @@ class _Visit:
             return NotProbed("its path is secret", missed=False)
         args = {"argv": ["true"], command_path.option: command_path.path}
         try:
-            remote = await self._proven_remote(command_path.route)
+            remote = await self._proven_remote(json.loads(command_path.route))
             if remote is None:
                 return NotProbed("the path was recorded on a different machine", missed=False)
             finding = await examine(remote, "ansible.builtin.command", args, Terms())
@@ -311,28 +315,33 @@ class _Visit:
             return NotProbed(str(finding.result.get("msg")))
         return not finding.result.get("changed")
 
-    async def read_observed_files(self) -> None:
-        """Add the observed files that differ from their recorded state."""
-        files = self._reader.observed_files
-        by_route: defaultdict[str, dict[ResourceId, ObservedFile]] = defaultdict(dict)
-        # If a link has replaced a directory, the paths of its deleted members now lead to other files.
-        links = tuple(f"{file.path}/" for file in files if file.state and file.state.get("type") == "link")
-        for file in files:
-            if file.state is not None or not file.path.startswith(links):
-                by_route[file.route][ResourceId("path", file.path)] = file
-        for route, group in by_route.items():
-            options = {name: {"content": "content" in (file.state or ())} for name, file in group.items()}
-            try:
-                remote = await self._proven_remote(route)
-                if remote is None:
-                    continue
-                found = await read_by_name(remote, options)
-            except PyplayError as error:
-                self.answer.unread_files = next(iter(group.values())), str(error)
-                continue
-            for name, resource in found.resources.items():
-                if group[name].difference(resource.after):
-                    self.answer.changed_files.append((group[name], resource.after))
+    async def scan(self, scanner: Scanner) -> None:
+        """Add the scan of the watched directories. For drift, also add how they differ from their baseline."""
+        answer, is_for_drift = self.answer, self._baseline is Baseline.READINGS
+        routes = [request.claim.route for request in self._reader.requests]
+        routes += (json.loads(path.route) for path in self._reader.command_paths)
+        scanner = replace(scanner, route=scanner.route or scanning_route(routes) or {})
+        try:
+            if (await self._connect.probing(scanner.route).resolve()).is_device:
+                return
+            if (remote := await self._proven_remote(scanner.route)) is None:
+                answer.is_replaced = True
+                return
+            answer.scan = await scanner.scan(remote)
+            if not is_for_drift:
+                return
+            contents = answer.scan.contents(self._ledger.codec)
+            baseline = baseline_of(self._ledger, self._machine)
+            answer.unwatched += contents.problems()
+            answer.warnings += contents.warnings()
+            answer.has_baseline = baseline is not None and all(map(baseline.covers, contents.manifest.roots))
+            if baseline is not None:
+                answer.changed_files += await find_changes(remote, baseline, contents.manifest, scanner.ignored)
+        except PyplayError as error:
+            # If the resources could be read, then only this route is refused.
+            if is_for_drift and isinstance(error, HostUnreachable) and not self._reader.requests:
+                raise
+            answer.unwatched.append(f"the watched directories cannot be read: {error}")
 
     async def add_diffs(self, *, limit: int) -> None:
         """Add how the files have been edited. One that has more than `limit` bytes is not fetched."""

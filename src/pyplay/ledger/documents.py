@@ -82,6 +82,9 @@ SECRET_RUNS = "secret runs"  # noqa: S105  # a name
 OBSERVED = "observed"
 """One document per machine, with the files that changed while commands ran. See `pyplay.ledger.observed_files`."""
 
+BASELINE, BASELINE_FILES = "baseline", "baseline files"
+"""Two documents per machine, with the expected state of its watched directories. See `pyplay.ledger.baselines`."""
+
 REVISION = "revision"
 """One document per stored revision, with the names of its blobs. See `pyplay.ledger.revisions`."""
 

@@ -257,6 +257,8 @@ KINDS = {
     kinds.VOID: Kind(Naming.HOST_AND_DIGEST, _replaced_machine),
     kinds.INTENT: Kind(Naming.HOST, _intents, _all_items),
     kinds.OBSERVED: Kind(Naming.HOST, _observed_files),
+    kinds.BASELINE: Kind(Naming.HOST),
+    kinds.BASELINE_FILES: Kind(Naming.HOST),
     kinds.SECRET_RUNS: Kind(Naming.HOST, _secret_runs, _all_unchecked),
     kinds.WANTED: Kind(Naming.STACK, _last_wanted, _all_keys),
     kinds.ACTION_HOSTS: Kind(Naming.STACK, _action_hosts),

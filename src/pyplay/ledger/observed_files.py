@@ -4,11 +4,14 @@ Such an *observed* file is not a resource that pyplay manages. It has no ledger 
 The ledger records it in two places:
 
 - The run gets a `ChangeRecord` with an `observation`, from which an undo can restore the file.
-- The machine's document has the file's latest known state, which `drift` compares. The document is encrypted.
+- The machine's document says during which task the file last changed, so that `drift` and removals can name that task.
+  The document is encrypted.
 """
 
 from __future__ import annotations
 
+from collections import defaultdict
+from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
@@ -17,41 +20,35 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import OBSERVED, update
 from pyplay.ledger.model import ACTION, SECRET_TEXT, ChangeRecord, Claim, Document, LedgerEntry, Transaction
+from pyplay.ledger.prefetch import in_groups, with_documents
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Iterable, Sequence
 
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
 
 _MAX_FILES = 5000  # for one machine; the oldest are dropped
 
 
 class ObservedFile(NamedTuple):
-    """The file `path`, and the task during which it last changed. `state` is None if the file was deleted.
-
-    `route` is `Claim.route` as JSON. If `is_hidden`, the path contains a secret.
-    """
+    """The file `path`, and the task during which it last changed. If `is_hidden`, the path contains a secret."""
 
     path: str
-    state: Attributes | None
+    exists: bool
     stack: str
     host: str
     address: str
     task: str
-    route: str
     binding: str
     is_hidden: bool
 
-    def difference(self, found: Attributes | None) -> str:
-        """Return what has happened to the file if it now has the attributes `found`, or ""."""
-        if self.state is None:
-            return "" if found is None else "created again"
-        if found is None:
-            return "deleted"
-        names = [name for name, value in self.state.items() if found.get(name, value) != value]
-        return f"{', '.join(names)} changed" if names else ""
+
+def _stored_file(row: Any) -> ObservedFile:
+    if len(row) > len(ObservedFile._fields):  # ledger 9 has the file's attributes, and a route
+        path, attributes, *task, _route, binding, is_hidden = row
+        row = path, attributes is not None, *task, binding, is_hidden
+    return ObservedFile(*row)
 
 
 def record_of_observation(report: Report, run: str, undo_data: str) -> ChangeRecord:
@@ -69,7 +66,7 @@ class ObservedFiles:
     """The document of one machine. One that was encrypted with another key counts as empty.
 
     Attributes:
-        files: The files that `drift` compares, by path, oldest first.
+        files: The observed files, by path, oldest first.
         secret_paths: The files that ever changed during a task with a secret or `no_log`.
         created: The paths that commands and handlers have created.
         left_homes: The homes that remain of removed users, each with its user's name.
@@ -80,7 +77,7 @@ class ObservedFiles:
         self._document = document or ledger.document(OBSERVED, machine)
         body = self._document.body and self._codec.decrypt(self._document.body)
         stored: Any = body if is_map(body) else {"files": [], "secret": []}
-        self.files = {row[0]: ObservedFile(*row) for row in stored["files"]}
+        self.files = {row[0]: _stored_file(row) for row in stored["files"]}
         self.secret_paths: dict[str, None] = dict.fromkeys(stored["secret"])
         # Ledger 9 does not tell created files from changed ones.
         self.created: dict[str, None] = dict.fromkeys(stored.get("created", self.files))
@@ -101,50 +98,12 @@ class ObservedFiles:
         body = self._body()
         return [] if dumps(body) == self._stored else [replace(self._document, body=self._codec.encrypt(body))]
 
-    def add(self, report: Report) -> None:
-        """Add the `report` of an observed file."""
-        claim, path = report.claim, report.key.identity
-        self.files.pop(path, None)
-        self.files[path] = ObservedFile(
-            path=path,
-            state=report.resource.after,
-            stack=claim.stack,
-            host=claim.host,
-            address=claim.address,
-            task=claim.shown_name,
-            route=dumps(claim.route),
-            binding=claim.binding,
-            is_hidden=LedgerEntry(key=report.key, secret=report.resource.secret).is_hidden,
-        )
-        if report.resource.before is None and (claim.handler or traits_of(claim.action).runs_command):
-            self.created[path] = None
-        if SECRET_TEXT in report.resource.secret:
-            self.secret_paths[path] = None
-
-    def follow(self, report: Report) -> None:
-        """Update the files that the task of `report` has changed as its own resources, so that they get no note."""
-        resource = report.resource
-        path = resource.writes[0] if resource.edit and resource.writes else report.key.identity
-        if resource.removes_directory:
-            self.drop(lambda file: file.path.startswith(path + "/"))
-        if (file := self.files.get(path)) is None:
-            return
-        state, before, after = file.state, resource.before, resource.after
-        if resource.edit and state is not None:
-            if state.get("content") == resource.edit[0]:
-                self.files[path] = file._replace(state={**state, "content": resource.edit[-1]})
-        elif state and before and after and state.get("type") == after.get("type"):
-            altered = {name: value for name, value in after.items() if before.get(name) != value}
-            self.files[path] = file._replace(state={**state, **altered})
-        else:
-            del self.files[path]
-
     def drop(self, is_dropped: Callable[[ObservedFile], bool]) -> None:
-        """Stop comparing some files."""
+        """Drop some of the `files`."""
         self.files = {path: file for path, file in self.files.items() if not is_dropped(file)}
 
     def drop_reverted(self, paths: Iterable[str], claims: Iterable[Claim]) -> None:
-        """Stop comparing `paths`, which a removal has changed, and the files of the tasks that it has reverted."""
+        """Drop `paths`, which a removal has changed, and the files of the tasks that it has reverted."""
         reverted_paths = set(paths)
         tasks = {(claim.stack, claim.host, claim.address) for claim in claims}
         self.drop(lambda file: file.path in reverted_paths or (file.stack, file.host, file.address) in tasks)
@@ -161,26 +120,66 @@ def record_left_home(ledger: Ledger, machine: str, home: str, user: str) -> None
     update(ledger, transaction)
 
 
-def changes_file(report: Report) -> bool:
-    """Whether `report` is about a change of a file on its machine, or of a part of one."""
-    resource = report.resource
-    if report.key.kind == ACTION:  # it `writes` what its option `creates` names
-        return bool(resource.writes)
-    is_file = report.key.kind == "path" or bool(resource.edit and resource.writes)
-    return resource.changes and is_file and not resource.endpoint
+def reveals_secret_path(report: Report) -> bool:
+    """Whether `report` is of an observed file that may have got a secret. No crash may lose that."""
+    return bool(report.observation) and SECRET_TEXT in report.resource.secret
 
 
-def following(ledger: Ledger, reports: Iterable[Report]) -> list[Document]:
-    """Return the documents to store after `reports`."""
+def with_secret_paths(ledger: Ledger, reports: Iterable[Report]) -> list[Document]:
+    """Return the documents to store together with `reports`."""
     by_machine: dict[str, ObservedFiles] = {}
-    for report in filter(changes_file, reports):
-        machine = report.key.scope
-        if machine not in by_machine:
-            by_machine[machine] = ObservedFiles(ledger, machine)
-        if report.key.kind == ACTION:
-            by_machine[machine].created |= dict.fromkeys(report.resource.writes)
-        elif report.observation:
-            by_machine[machine].add(report)
-        else:
-            by_machine[machine].follow(report)
+    for key in (report.key for report in reports if reveals_secret_path(report)):
+        if key.scope not in by_machine:
+            by_machine[key.scope] = ObservedFiles(ledger, key.scope)
+        by_machine[key.scope].secret_paths[key.identity] = None
     return [document for files in by_machine.values() for document in files.documents()]
+
+
+class ObservedChanges:
+    """What a run adds to the machines' documents. It is written at the end, so that no task pays for their size.
+
+    Attributes:
+        created: By machine, the paths that commands and handlers have created.
+    """
+
+    def __init__(self) -> None:
+        # By machine and path, oldest first. None stands for a path that a task has deleted as its own resource.
+        self._files: defaultdict[str, dict[str, ObservedFile | None]] = defaultdict(dict)
+        self.created: defaultdict[str, list[str]] = defaultdict(list)
+
+    def add(self, report: Report) -> None:
+        """Note what `report` says about the files of commands."""
+        (machine, kind, path), claim, resource = report.key, report.claim, report.resource
+        if kind == ACTION and resource.writes:  # it `writes` what its option `creates` names
+            self.created[machine] += resource.writes
+        elif report.observation:
+            is_hidden = LedgerEntry(key=report.key, secret=resource.secret).is_hidden
+            task = claim.stack, claim.host, claim.address, claim.shown_name
+            self._set(machine, path, ObservedFile(path, resource.after is not None, *task, claim.binding, is_hidden))
+            if resource.before is None and (claim.handler or traits_of(claim.action).runs_command):
+                self.created[machine].append(path)
+        elif kind == "path" and resource.changes and resource.after is None:
+            self._set(machine, path, None)
+
+    def _set(self, machine: str, path: str, file: ObservedFile | None) -> None:
+        self._files[machine].pop(path, None)
+        self._files[machine][path] = file
+
+    def write(self, ledger: Ledger) -> None:
+        """Write what has been noted since the last call. Raises LedgerError."""
+        for machines in in_groups({*self._files, *self.created}):
+            update(ledger, partial(self._transaction, ledger, machines))
+        self._files.clear()
+        self.created.clear()
+
+    def _transaction(self, ledger: Ledger, machines: Sequence[str]) -> Transaction:
+        view, transaction = with_documents(ledger, OBSERVED, machines), Transaction()
+        for machine in machines:
+            recorded, changes = ObservedFiles(view, machine), self._files[machine]
+            deleted = tuple(f"{path}/" for path, file in changes.items() if file is None)
+            older = {path: file for path, file in recorded.files.items() if path not in changes}
+            recorded.files = {path: file for path, file in (older | changes).items() if file is not None}
+            recorded.drop(lambda file, deleted=deleted: file.path.startswith(deleted))
+            recorded.created |= dict.fromkeys(self.created[machine])
+            transaction.put.extend(recorded.documents())
+        return transaction

@@ -43,7 +43,7 @@ from pyplay.ledger.model import (
     Ownership,
     Transaction,
 )
-from pyplay.ledger.observed_files import changes_file, following, record_of_observation
+from pyplay.ledger.observed_files import record_of_observation, reveals_secret_path, with_secret_paths
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
 from pyplay.ledger.resources.kinds import kind_of
@@ -137,7 +137,7 @@ class Writer:
         """Return the rows that `transaction_for` reads."""
         keys, scanned, _ = self._needed_entries(reports)
         machines = {(MACHINE, report.claim.machine) for report in reports}
-        documents = machines | {(OBSERVED, report.key.scope) for report in reports if changes_file(report)}
+        documents = machines | {(OBSERVED, report.key.scope) for report in reports if reveals_secret_path(report)}
         return Selection(scopes=scanned, keys=[key for key in keys if key.scope not in scanned], documents=documents)
 
     def transaction_for(
@@ -189,7 +189,7 @@ class Writer:
         for key, index in indexes.items():  # the real claims take the place of the summary
             entries[key] = replace(entries[key], claims=index.claims)
         transaction.put.extend(entry for key, entry in entries.items() if entry != stored.get(key))
-        transaction.put.extend(following(view, reports))
+        transaction.put.extend(with_secret_paths(view, reports))
         return transaction
 
     def _record_of_action(self, report: Report) -> ChangeRecord:

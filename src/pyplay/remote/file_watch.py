@@ -12,14 +12,16 @@ The controller's request (`tasks.file_watch`) has these keys:
   is one that contains the whole content of a private file: a command may have generated or copied a secret into it.
 - `begins` or `ends`: a script runs outside the Runner, so one call begins its watch and another ends it. The value
   identifies the pair.
+- `manifest`: asks for a `Manifest` instead of the changes. The value lists the directories not to enter.
 
-The report is JSON, with `resources` of the kind `path` (see `module_utils.resources.target`), the `databases` that were
-written, and a `limit` if the report is incomplete.
+The report of a watch is JSON, with `resources` of the kind `path` (see `module_utils.resources.target`), the
+`databases` that were written, and a `limit` if the report is incomplete.
 """
 
 import os
 import stat
 import time
+import zlib
 
 from pyplay.remote.module_utils import json_text
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, pack
@@ -62,16 +64,18 @@ class Entry:
 
     Attributes:
         data: A file's content or a link's target, or None if it was not read.
+        digest: What a `Manifest` has computed from the content, or None.
         names: A directory's members, or None if they were not read.
         is_public: Whether every user can read the file, or search the directory.
         stamp: What a later scan must find to reuse the entry. None if it changed too recently for that.
     """
 
-    __slots__ = ("data", "is_public", "names", "stamp", "status")
+    __slots__ = ("data", "digest", "is_public", "names", "stamp", "status")
 
     def __init__(self, status: os.stat_result, stamp: "tuple | None", *, is_public: bool) -> None:
         self.status, self.stamp, self.is_public = status, stamp, is_public
         self.data: "bytes | None" = None
+        self.digest: "str | None" = None
         self.names: "list | None" = None
 
 
@@ -80,20 +84,46 @@ def _version(status: os.stat_result) -> tuple:
 
 
 class Scan:
-    """The state of the directories `roots`. Unchanged `entries` are taken from `known`. Raises TooManyEntriesError.
+    """The state of the `directories`, without the members of the `skipped` ones.
 
-    `closed` has the directories whose entries are unknown, each with a trailing slash.
+    Attributes:
+        roots: The real paths of the directories whose state is known, even if they are `missing`.
+        too_large: The directories that have too many entries or levels.
+        closed: The directories whose entries are unknown, each with a trailing slash.
     """
 
-    def __init__(self, roots: list, known: dict) -> None:
+    _latest: dict = {}  # noqa: RUF012  # the entries of the Runner's last scan, which are reused if they are unchanged
+    _overflowing: set = set()  # noqa: RUF012  # the roots that this Runner does not try again, each with its `skipped`
+
+    def __init__(self, directories: list, skipped: "Any" = ()) -> None:
         self.entries, self.closed = {}, []
+        self.roots, self.missing, self.too_large = [], [], []
         self.lacks_content = False
-        self._known = known
+        self._known, self._skipped = Scan._latest, frozenset(skipped)
         self._room = MAX_HELD
         self._recent = time.time() - _RECENT_SECONDS
-        for root in roots:
-            self._visit(None, "", [root], None, 0, is_public=_is_searchable_by_all(os.path.dirname(root)))
-        self._known = {}
+        for directory in dict.fromkeys(directories):
+            self._add_root(directory)
+        self._known, Scan._latest = {}, self.entries
+
+    def _add_root(self, directory: str) -> None:
+        root = os.path.realpath(directory)
+        try:
+            os.lstat(root)
+        except (FileNotFoundError, NotADirectoryError):
+            self.missing.append(directory)
+        except OSError:
+            return
+        earlier = dict(self.entries)
+        try:
+            if (root, self._skipped) not in Scan._overflowing:
+                self._visit(None, "", [root], None, 0, is_public=_is_searchable_by_all(os.path.dirname(root)))
+                self.roots.append(root)
+                return
+        except TooManyEntriesError:
+            Scan._overflowing.add((root, self._skipped))
+        self.entries = earlier
+        self.too_large.append(directory)
 
     def _visit(self, parent: "Any", prefix: str, names: list, device: "Any", depth: int, *, is_public: bool) -> None:
         """Add the members `names` of the directory `parent`, whose path and properties the other arguments give."""
@@ -117,7 +147,7 @@ class Scan:
                 self._room -= len(entry.data)
             elif stat.S_ISDIR(status.st_mode):
                 is_mount = device is not None and device != status.st_dev
-                if is_mount or not self._enter(parent, name, path, entry, depth):
+                if is_mount or path in self._skipped or not self._enter(parent, name, path, entry, depth):
                     self.closed.append(os.path.join(path, ""))
 
     def _enter(self, parent: "Any", name: str, path: str, entry: Entry, depth: int) -> bool:
@@ -144,15 +174,23 @@ class Scan:
                 return os.fsencode(os.readlink(name, dir_fd=parent))
             if not stat.S_ISREG(status.st_mode) or status.st_size > MAX_BYTES:
                 return None
-            if status.st_size > self._room:
-                self.lacks_content = True
-                return None
-            with open(os.open(name, _OPEN, dir_fd=parent), "rb") as file:
-                is_same_file = os.fstat(file.fileno()).st_ino == status.st_ino
-                data = file.read(status.st_size + 1) if is_same_file else None
         except OSError:
             return None
-        return data if data is not None and len(data) == status.st_size else None
+        if status.st_size > self._room:
+            self.lacks_content = True
+            return None
+        return _content(parent, name, status)
+
+
+def _content(parent: "Any", name: str, status: os.stat_result) -> "bytes | None":
+    """Return the content of a file, or None if it cannot be read or has changed since `status`."""
+    try:
+        with open(os.open(name, _OPEN, dir_fd=parent), "rb") as file:
+            is_same_file = os.fstat(file.fileno()).st_ino == status.st_ino
+            data = file.read(status.st_size + 1) if is_same_file else None
+    except OSError:
+        return None
+    return data if data is not None and len(data) == status.st_size else None
 
 
 def _is_searchable_by_all(directory: str) -> bool:
@@ -240,43 +278,34 @@ def _public_text(entry: "Entry | None", max_size: int, private: set) -> "str | N
 class Watch:
     """The watch of one call. It begins when it is created."""
 
-    latest: dict = {}  # noqa: RUF012  # the entries of the Runner's last scan
     waiting: dict = {}  # noqa: RUF012  # the watches that a later call ends, by their `begins`
 
     def __init__(self, request: dict) -> None:
         self._request = request
-        self._roots = sorted(set(map(os.path.realpath, request["directories"])))
         self._room = MAX_REPORTED
         self._limit = ""
         self._databases = _database_versions()
         self._before = self._scan()
 
-    def _scan(self) -> "Scan | None":
-        try:
-            scan = Scan(self._roots, Watch.latest)
-        except TooManyEntriesError:
-            self._limit = "entries"
-            return None
-        Watch.latest = scan.entries
-        if scan.lacks_content:
-            self._limit = "bytes"
+    def _scan(self) -> Scan:
+        scan = Scan(self._request["directories"])
+        if scan.too_large or scan.lacks_content:
+            self._limit = "entries" if scan.too_large else "bytes"
         return scan
 
     def end(self) -> bytes:
         """Return the report."""
-        before = self._before
-        after = before and self._scan()
-        resources = []
-        if before and after:
-            closed = tuple(before.closed + after.closed)
-            old, new = before.entries, after.entries
-            renewed = [path for path, entry in new.items() if old.get(path) is not entry]
-            changed = [
-                path for path in (*renewed, *(old.keys() - new.keys())) if not _is_same(old.get(path), new.get(path))
-            ]
-            known = sorted(path for path in changed if not path.startswith(closed))
-            private = _private_contents(before, after) if known else set()
-            resources = [self._resource(path, old.get(path), new.get(path), private) for path in known]
+        before, after = self._before, self._scan()
+        old, new = before.entries, after.entries
+        renewed = [path for path, entry in new.items() if old.get(path) is not entry]
+        changed = [
+            path for path in (*renewed, *(old.keys() - new.keys())) if not _is_same(old.get(path), new.get(path))
+        ]
+        in_both = tuple(os.path.join(root, "") for root in before.roots if root in after.roots)
+        closed = tuple(before.closed + after.closed)
+        known = sorted(path for path in changed if (path + "/").startswith(in_both) and not path.startswith(closed))
+        private = _private_contents(before, after) if known else set()
+        resources = [self._resource(path, old.get(path), new.get(path), private) for path in known]
         databases = [name for name, versions in _database_versions().items() if versions != self._databases[name]]
         report = json_text.write({"resources": resources, "databases": databases, "limit": self._limit})
         if len(report) > MAX_REPORT:
@@ -309,8 +338,47 @@ class Watch:
         return True
 
 
-def begin(request: dict) -> "Watch | None":
+class Manifest:
+    """A request for the state of all entries. It is answered when its call ends.
+
+    The report is compressed JSON, with the lists of a `Scan`, `is_root`, and the `files`. Those map each path to its
+    mode, owner, group and digest.
+    """
+
+    def __init__(self, request: dict) -> None:
+        self._request = request
+
+    def end(self) -> bytes:
+        """Return the report."""
+        scan = Scan(self._request["directories"], self._request["manifest"])
+        files = {}
+        for path, entry in scan.entries.items():
+            if entry.digest is None:
+                entry.digest = _digest(path, entry)
+            files[path] = entry.status.st_mode, entry.status.st_uid, entry.status.st_gid, entry.digest
+        report = {name: getattr(scan, name) for name in ("roots", "missing", "too_large", "closed")}
+        return zlib.compress(json_text.write(dict(report, files=files, is_root=os.geteuid() == 0)).encode(), 1)
+
+
+def _digest(path: str, entry: Entry) -> str:
+    """Return the digest of a file's content or a link's target. For an unreadable file, it is `?` and metadata."""
+    import hashlib  # noqa: PLC0415  # most Runners make no manifest
+
+    status, data = entry.status, entry.data
+    if data is None and stat.S_ISREG(status.st_mode):
+        if status.st_size > MAX_BYTES:
+            data = b"%d %d" % (status.st_size, status.st_mtime_ns)
+        else:  # the scan may have had no room for it
+            data = _content(None, path, status)
+        if data is None:
+            return "?%d %d" % (status.st_size, status.st_mtime_ns)
+    return "" if data is None else hashlib.sha256(data).hexdigest()[:20]
+
+
+def begin(request: dict) -> "Watch | Manifest | None":
     """Return the watch to end when the call that has `request` ends, if any."""
+    if "manifest" in request:
+        return Manifest(request)
     if "ends" in request:
         return Watch.waiting.pop(request["ends"], None)
     watch = Watch(request)

@@ -68,11 +68,11 @@ def _created_files(ledger: Ledger, stack: str, hosts: Collection[str]) -> Mappin
     by_machine: defaultdict[str, dict[str, ObservedFile]] = defaultdict(dict)
     for each in (path for record in read_records(ledger, stack) for path in record.command_paths):
         if each.host in hosts and each.option == "creates" and each.path:
-            file = ObservedFile(each.path, {}, stack, each.host, "", each.task, each.route, "", is_hidden=False)
+            file = ObservedFile(each.path, True, stack, each.host, "", each.task, "", is_hidden=False)  # noqa: FBT003
             by_machine[each.machine][file.path] = file
     for machine, files in observed_by_machine(ledger, stack, hosts).items():
         created = ObservedFiles(ledger, machine).created
-        by_machine[machine] |= {file.path: file for file in files if file.path in created and file.state is not None}
+        by_machine[machine] |= {file.path: file for file in files if file.path in created and file.exists}
     return by_machine
 
 

@@ -10,7 +10,19 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import names_within
 from pyplay.report.shown import one_line
-from pyplay.run.history.findings import DRIFT, DRIFTED, ERROR, EXPECTS, IN_LOOP, MOVED, PROBE, SELECTS, STACK, Finding
+from pyplay.run.history.findings import (
+    DRIFT,
+    DRIFTED,
+    ERROR,
+    EXPECTS,
+    IN_LOOP,
+    MOVED,
+    PROBE,
+    SELECTS,
+    STACK,
+    UNMANAGED,
+    Finding,
+)
 from pyplay.run.history.identity import source_identity
 from pyplay.run.history.origin import digest, playbook_identity
 from pyplay.run.history.rows import MOVE_SEPARATOR
@@ -109,6 +121,11 @@ def of_drift(
         for host in (machine, *resource["for_hosts"])
     }
     checked = {*reports, *(hosts if document["complete"] else ())}
+    for host in checked:
+        report = reports.get(host) or reports.get("localhost", {})  # a local connection leads to the controller
+        if "unmanaged" in report and (report["unmanaged"] or not report["unwatched"]):
+            count = 0 if document["accepted"] else len(report["unmanaged"])
+            yield Finding("", "", host, str(project.identities.of(host)), UNMANAGED, "ok", count)
     for stack in stacks or sorted({stack for report in reports.values() for stack in report["stacks"]}):
         playbooks = playbooks_of_stack(project, stack, owners.get(stack, ()))
         for host in checked.union(host for name, host in (*drifted, *missed) if name == stack):

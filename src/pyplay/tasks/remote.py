@@ -53,6 +53,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.ansible_core.remote import CoreRemote
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest, TaskContext
+    from pyplay.tasks.file_watch import FileWatch
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import Destination, OptionReader
     from pyplay.tasks.live_output import LiveOutput
@@ -220,6 +221,11 @@ class TaskRemote:
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result
+
+    def with_watch(self, watch: FileWatch) -> TaskRemote:
+        """Return a remote whose calls are real ones, and have `watch`."""
+        request = replace(self._request, check_mode=False, watch=watch)
+        return TaskRemote(request, self._context, self._access, self._plugins)
 
     def _watch_for(self, args: ModuleOptions, blobs: object, *, check_mode: bool | None) -> Mapping[str, Any]:
         """Return the watch to send with a module call, or {}. An async job outlasts its call, and so has none."""

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from pyplay.base.diagnostics.model import Diagnostic
 
 _TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # only private directories are made there
+WATCHED_BY_DEFAULT = ("/etc", "/var/spool/cron", "/root/.ssh/authorized_keys")
 GROUP_PRECEDENCE = (
     *("all_inventory", "groups_inventory", "all_plugins_inventory", "all_plugins_play"),
     *("groups_plugins_inventory", "groups_plugins_play"),
@@ -157,9 +158,12 @@ class Settings:
     )
     undo_runs: int = own_setting(0, "The runs with changes, per stack, that can still be undone; 0 for all.")
     watched_directories: tuple[str, ...] = own_setting(
-        ("/etc",),
-        "Where on a host an apply looks for files that commands and third-party modules change.",
+        WATCHED_BY_DEFAULT,
+        "The directories and files of a host in which `drift` finds unmanaged changes, and an apply those of commands.",
         absolute=True,
+    )
+    drift_ignore: tuple[str, ...] = own_setting(
+        (), "Patterns of paths that `drift` does not list as unmanaged changes, besides the usual caches and backups."
     )
     workspace: str = own_setting("default", "The workspace of the ledger.")
     # the history of runs

@@ -18,6 +18,7 @@ DRIFT_OPTIONS = (
     *FORMAT,
     *NO_DIFF,
     shared_options.exit_code("there is drift", default=True),
+    o.option("--strict", is_flag=True, help="Treat unmanaged changes in the watched directories as drift."),
     o.option("--accept", is_flag=True, help="Record the current state in the ledger. No host is changed."),
     o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )
@@ -40,15 +41,15 @@ _BECOME_PASSWORDS = o.BECOME_PASSWORDS  # only the passwords: the ledger records
     o.COMMON,
 )
 def command(**params: Any) -> int:
-    """Show resources that changed on their hosts since the last apply.
+    """Show resources that changed since the last apply, and unmanaged changes in /etc.
 
     This command needs no playbook, and changes no host. It exits with 0 if there is no drift, 2 if there is drift, and
     1 if a host or a resource could not be checked.
     """
-    return report_drift(params, accepts=params["accept"])
+    return report_drift(params, accepts=params["accept"], is_strict=params["strict"])
 
 
-def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
+def report_drift(params: Mapping[str, Any], *, accepts: bool, is_strict: bool = False) -> int:
     """Find and show the drift that a command's options select, and return the exit code."""
     from pyplay.commands.drift import masked_drift, owners_of_stacks  # noqa: PLC0415  # --help needs none of it
     from pyplay.language.inventory.patterns import select_names  # noqa: PLC0415
@@ -65,6 +66,8 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
         history.planned(f"Drifted resources: {document['totals']['drifted']}.", complete=document["complete"])
         history.note(of_drift(project, document, hosts, owners_of_stacks(project)))
     show(document, console, output_format, is_drift=True)
-    if not document["complete"]:
+    is_unwatched = any(report.get("unwatched") for report in document["hosts"].values())
+    if not document["complete"] or (is_strict and is_unwatched):
         return 1
-    return 2 if params["exit_code"] and document["has_drift"] else 0
+    has_drift = document["has_drift"] or (is_strict and document["unmanaged_changes"] and not accepts)
+    return 2 if params["exit_code"] and has_drift else 0

@@ -18,7 +18,7 @@ from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.plan.render.host_names import HostNames
@@ -29,10 +29,11 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
     "gone": ("-", "diff-", " is missing"),
     "appeared": ("+", "diff+", " exists again"),
 }
-_MAX_NOTES = 20  # for one host
+_MAX_LISTED = 20  # notes or unmanaged changes of one host
 _TOTALS = {"drifted": "drifted", "not_probed": "not checked", "unchanged": "unchanged"}
 _HOW_TO_FORGET = "If a host no longer exists, remove its records with `pyplay ledger forget 'HOST:*'`."
-_HOW_TO_ACCEPT = "To accept drift that apply does not revert, run `pyplay drift --accept`."
+_HOW_TO_ACCEPT = "To keep these changes, run `pyplay drift --accept`, and update any task that would revert them."
+_CHANGE_SIGNS = {"created": ("+", "diff+"), "changed": ("~", "changed"), "deleted": ("-", "diff-")}
 
 
 def write_drift(document: JsonObject, output: Output) -> None:
@@ -56,7 +57,7 @@ def write_paragraphs(document: JsonObject, output: Output) -> list[str]:
         output.line(_HOW_TO_FORGET)
     if document.get("hides_old_text"):
         output.line(HOW_TO_REVEAL)
-    if document["totals"]["drifted"] and not document["accepted"]:
+    if (document["totals"]["drifted"] or document.get("unmanaged_changes")) and not document["accepted"]:
         output.line(_HOW_TO_ACCEPT)
     return [*sections.outlier_lines(), _summary(document)]
 
@@ -80,11 +81,33 @@ def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: b
     for resource in result["not_probed"]:
         if resource["missed"] or lists_all:
             yield title("?", f"{_resource_name(host, resource)}: not checked ({resource['reason']})", "warn")
-    notes: list[JsonObject] = result.get("notes", [])
-    for resource in notes if lists_all else notes[:_MAX_NOTES]:
-        yield title("?", f"{_resource_name(host, resource)}: note: {resource['reason']}", "warn")
-    if len(notes) > _MAX_NOTES and not lists_all:
-        yield title("?", f"and {len(notes) - _MAX_NOTES} more notes; -v lists them", "warn")
+    notes = [
+        title("?", f"{_resource_name(host, resource)}: note: {resource['reason']}", "warn")
+        for resource in result.get("notes", ())
+    ]
+    yield from _first_of(notes, "notes", lists_all=lists_all)
+    yield from _first_of(
+        list(map(_unmanaged_line, result.get("unmanaged", ()))), "unmanaged changes", lists_all=lists_all
+    )
+    if count := result.get("from_packages"):
+        yield title("~", f"{pluralize(count, 'file')} that packages have installed or upgraded", "")
+    for problem in (*result.get("unwatched", ()), *result.get("warnings", ())):
+        yield title("?", problem, "warn")
+
+
+def _first_of(lines: Sequence[Line], what: str, *, lists_all: bool) -> Iterator[Line]:
+    yield from lines if lists_all else lines[:_MAX_LISTED]
+    if len(lines) > _MAX_LISTED and not lists_all:
+        yield title("?", f"and {len(lines) - _MAX_LISTED} more {what}; -v lists them", "warn")
+
+
+def _unmanaged_line(change: JsonObject) -> Line:
+    sign, colour = _CHANGE_SIGNS[change["change"]]
+    what = " ".join(filter(None, (", ".join(change["attributes"]), change["change"])))
+    task = ""
+    if change["written_by"] or change["beside"]:
+        task = f"written by {change['written_by']}" if change["written_by"] else f"beside {change['beside']}"
+    return title(sign, f"unmanaged {change['path']}: {what}", colour, task)
 
 
 def _resource_name(host: str, resource: JsonObject) -> str:
@@ -98,17 +121,23 @@ def _summary(document: JsonObject) -> str:
     results = document["hosts"].values()
     statuses = Counter(result["status"] for result in results)
     probed_hosts = pluralize(statuses.pop("probed", 0), "host")
+    unmanaged = document.get("unmanaged_changes")
     if totals["drifted"]:
         drifted_count = sum(bool(result["drifted"]) for result in results)
         verdict = f"Drift on {drifted_count} of {probed_hosts}"
     elif document["complete"] and not document["has_drift"]:  # a replaced host counts as drift
-        verdict = f"No drift on {probed_hosts}"
+        verdict = f"No {'managed resource has drifted' if unmanaged else 'drift'} on {probed_hosts}"
     else:
         verdict = f"The drift check is incomplete. Checked {probed_hosts}"
     counts = ", ".join(f"{count} {_TOTALS[name]}" for name, count in totals.items() if count)
     summary = f"{verdict}: {counts or 'no resources found'}."
+    if unmanaged:
+        edited_hosts = pluralize(sum(bool(result.get("unmanaged")) for result in results), "host")
+        summary += f" Found {pluralize(unmanaged, 'unmanaged change')} on {edited_hosts}."
+    if unwatched := sum(bool(result.get("unwatched")) for result in results):
+        summary += f" Unmanaged changes were not fully checked on {pluralize(unwatched, 'host')}."
     if other_hosts := ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in statuses.items()):
         summary += f" Not checked: {other_hosts}."
-    if totals["drifted"] and document["accepted"]:
+    if (totals["drifted"] or unmanaged) and document["accepted"]:
         summary += " Accepted: the ledger now records the current state."
     return summary

@@ -7,17 +7,41 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.read_log import STATE, TASK
 from pyplay.calls.secrecy import holds_secret
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_records import CommandPath, Edit, HostRecord
 from pyplay.plan.model.steps import Verdict
+from pyplay.recording.worker.attachments import reads_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
+    from pyplay.language.playbook.model import Task
     from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plan.model.steps import Step
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class Conditions:
+    """Tells which tasks ran only because of a state that may have passed. Drift cannot say that those would run."""
+
+    def __init__(self) -> None:
+        self._includes: defaultdict[str, set[str]] = defaultdict(set)  # by host: the addresses of such includes
+
+    def may_turn_false(self, task: Task | None, result: TaskResult) -> bool:
+        """Whether `task` is a handler, or a condition of it or of its includes has read what other tasks found."""
+        if task is None or result.skipped:
+            return False
+        reads = (read for _, read in reads_of(result).conditions)
+        is_own = any(read.kind == STATE or read.source == TASK or read.name == "ansible_local" for read in reads)
+        if is_own and result.includes:
+            self._includes[result.host].add(task.address)
+        is_included = any(map(Address(task.address).is_inside, self._includes.get(result.host, ())))
+        return is_own or is_included or task.kind is TaskKind.HANDLER
 
 
 def command_paths_of(stack: str, host: str, step: Step, secrets: SecretTexts) -> Iterator[CommandPath]:

@@ -59,7 +59,7 @@ def _unchecked_claims(ledger: Ledger, stack: str, plan: Plan) -> Iterator[tuple[
     # By machine: the hosts and their login users. The login of any other user may no longer work.
     logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
     for host, step in steps:
-        if _may_change_files(step):
+        if may_change_files(step):
             logins[step.scope or host].add((host, step.route.get("ansible_user")))
     if not logins:
         return
@@ -82,7 +82,7 @@ def _unchecked_claims(ledger: Ledger, stack: str, plan: Plan) -> Iterator[tuple[
                     yield entry, claim
 
 
-def _may_change_files(step: Step) -> bool:
+def may_change_files(step: Step) -> bool:
     """Whether `step` may change something. A command may, whatever its `changed_when` says."""
     if step.verdict is Verdict.READ:
         return traits_of(step.action).runs_command

@@ -77,9 +77,12 @@ def wanted_document(
     return replace(stored.document, body=body)
 
 
-def is_given_up(ledger: Ledger, entry: LedgerEntry, is_gone: bool) -> bool:  # noqa: FBT001  # a callback
-    """Whether no task wants a changed resource any more, and it has made way, as an old release does for a new one."""
-    return (is_gone and _is_unwanted(ledger, entry)) or _is_superseded(ledger, entry)
+def is_given_up(ledger: Ledger, entry: LedgerEntry, needs_task: bool) -> bool:  # noqa: FBT001  # a callback
+    """Whether no task wants a changed resource any more, and it has made way, as an old release does for a new one.
+
+    With `needs_task`, only a task could object to the change, so it is enough that none wants the resource.
+    """
+    return (needs_task and _is_unwanted(ledger, entry)) or _is_superseded(ledger, entry)
 
 
 def _is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:

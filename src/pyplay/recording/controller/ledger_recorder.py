@@ -28,6 +28,7 @@ from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
 from pyplay.ledger.model import ACTION
+from pyplay.ledger.observed_files import ObservedChanges
 from pyplay.ledger.prefetch import prefetched
 from pyplay.recording.worker.attachments import notes_of, steps_of
 from pyplay.scheduler.forwarding import ForwardingObserver
@@ -79,8 +80,12 @@ class MachineTracker:
         finally:
             LOG.reset(token)
             self.flush()
-            if self.renewals is not None:
-                self.renewals.write()
+            self._write_last()
+
+    def _write_last(self) -> None:
+        """Write what is recorded only when the plays have ended."""
+        if self.renewals is not None:
+            self.renewals.write()
 
     def result_received(self, result: TaskResult) -> None:
         """Collect the machines that `result` reports."""
@@ -150,6 +155,7 @@ class LedgerRecorder(MachineTracker):
         self.seen: Counter[str] = Counter()
         self.changed = 0
         self.has_observed_files = False
+        self.observed = ObservedChanges()
         self.reported: set[Key] = set()
         self.is_partial = False
         self.has_all_results = True  # false if a task got no result, whose work may then be missing from the ledger
@@ -200,6 +206,8 @@ class LedgerRecorder(MachineTracker):
         for report in notes.reports:
             self._queue_report(report)
         self._pending_reports += notes.observed
+        for report in (*notes.reports, *notes.observed):
+            self.observed.add(report)
         self.has_observed_files |= bool(notes.observed)
         self._pending_texts.update(notes.texts)
         if notes.intent_scopes:  # the task has written intents
@@ -303,6 +311,10 @@ class LedgerRecorder(MachineTracker):
         if self._locks is not None and self._locks.lost:
             message = "the apply is stopping, because its ledger locks were released or expired"
             raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
+
+    def _write_last(self) -> None:
+        self.observed.write(self._ledger)
+        super()._write_last()
 
     def _write_pending(self) -> None:
         """Write the machines and the reports. No intent is closed before its report is written."""

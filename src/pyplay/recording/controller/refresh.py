@@ -18,10 +18,12 @@ from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.config.settings import WATCHED_BY_DEFAULT
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.calls.direct_mode import ANSWER, DirectMode, on_open_machines
+from pyplay.inspection.baseline_update import BaselineUpdate
 from pyplay.inspection.differences import Override
 from pyplay.inspection.file_texts import applied_text
 from pyplay.inspection.machine_state import MachineState
@@ -39,7 +41,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT
 from pyplay.ledger.secret_runs import content_claims, with_stack_checked
 from pyplay.ledger.selection import Entries, Selection
-from pyplay.recording.controller.done_commands import command_paths_of, replacing_command_paths
+from pyplay.recording.controller.done_commands import Conditions, command_paths_of, replacing_command_paths
 from pyplay.recording.controller.new_readings import (
     Intact,
     OwnChanges,
@@ -55,8 +57,9 @@ from pyplay.report.old_text import layout_of
 from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
     from pyplay.ledger.claims import Report
@@ -65,6 +68,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.removals import Removal
+    from pyplay.plan.model.steps import Step
     from pyplay.run.project import Project
     from pyplay.tasks.contract.messages import TaskResult
 
@@ -137,7 +141,7 @@ class LastReading:
     """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
 
     `refreshes` is false under `--no-refresh`. The apply has then not looked at what it calls unchanged.
-    `intact` is the result of `first_reading`.
+    `intact` is the result of `first_reading`, and `baselines` has those of `first_scans`.
     """
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
@@ -146,6 +150,7 @@ class LastReading:
         self._stack = stack
         self._refreshes = refreshes
         self.intact: Mapping[Key, Intact] = {}
+        self.baselines = BaselineUpdate(project.settings, ledger)
 
         # Filled by `add`, while the tasks run.
         # By resource and `Claim.claimant`: the tasks that have made it right or found it so, each with the
@@ -156,6 +161,10 @@ class LastReading:
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
         self._lost: dict[Key, Attributes] = {}  # the former values of what a failed call has changed
         self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)  # by machine
+        self._conditions = Conditions()
+        self._routes: defaultdict[str, list[JsonObject]] = defaultdict(list)  # by machine: those that steps have used
+        self._callers: dict[str, str] = {}  # by machine: the host of the latest of those steps
+        self._manages_controller = False  # whether the controller is to have a baseline
         self._written_trees: set[Key] = set()  # the archives and checkouts whose files this run has written
         self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
         self._busy: set[str] = set()  # the machines on which a task may still be running
@@ -180,12 +189,17 @@ class LastReading:
         if result.in_doubt:
             self._busy.update((result.host, result.delegate or result.host))
         contact = _Contact(result.host, result.delegate or result.host, result.task_id)
+        is_conditional = self._conditions.may_turn_false(self._project.loader.tasks.get(result.task_id), result)
         for step in steps_of(result):
             if traits_of(step.action).runs_command:
                 self._contacts[step.scope or result.host, result.host] = contact
                 self._has_acted |= bool(self.intact)  # even if the task has `changed_when: false`
-            for command_path in command_paths_of(self._stack, result.host, step, self._project.secrets):
-                self._command_paths[command_path.machine].append(command_path)
+            if step.route and not result.unreachable:
+                self._add_route(step, contact)
+            for path in (
+                () if is_conditional else command_paths_of(self._stack, result.host, step, self._project.secrets)
+            ):
+                self._command_paths[path.machine].append(path)
         if (notes := notes_of(result)) is None:
             return
         if self._refreshes:
@@ -197,6 +211,24 @@ class LastReading:
             self._add_report(report)
             if report.resource.changes and report.resource.before:
                 self._lost[report.key] = _former_values(report.resource) if result.failed and report.tainted else {}
+
+    def _add_route(self, step: Step, contact: _Contact) -> None:
+        """Note how `step` has reached its machine.
+
+        Most playbooks only pass through the controller, whose own configuration is none of their business.
+        """
+        machine = step.scope or contact.host
+        self._contacts.setdefault((machine, contact.host), contact)
+        self._callers[machine] = contact.host
+        if step.route not in self._routes[machine]:
+            self._routes[machine].append(step.route)
+        if machine == CONTROLLER and not self._manages_controller:
+            watched = self._project.settings.watched_directories
+            is_chosen = watched != WATCHED_BY_DEFAULT and contact.target == contact.host
+            paths = (f"{resource.id.file}/" for resource in step.managed)
+            self._manages_controller = is_chosen or any(
+                path.startswith(tuple(f"{top}/" for top in watched)) for path in paths
+            )
 
     def _add_report(self, report: Report) -> None:
         key = report.key
@@ -241,8 +273,12 @@ class LastReading:
             failure = DirectCallFailure(str(result.get("msg")).removeprefix("Task failed: "))
             self._answers |= result.get(ANSWER) or dict.fromkeys(by_host[host], failure)
 
-    def read_after_removals(self, removals: Iterable[Removal], guard: LoginGuard | None) -> None:
-        """Read the machines over new connections, after these `removals` have changed them."""
+    def read_after_removals(
+        self, removals: Iterable[Removal], scans: Iterable[BaselineUpdate], guard: LoginGuard | None
+    ) -> None:
+        """Read the machines over new connections, after the `scans` and `removals`."""
+        for machine, earlier in (pair for each in scans for pair in each.earlier.items()):
+            self.baselines.earlier[machine] += earlier
         for key in (removal.key for removal in removals):
             self._has_acted = True
             if key.kind in ("path", "acl", "patch") or kind_of(key.kind).is_part:
@@ -269,10 +305,18 @@ class LastReading:
         command_paths = {machine: list(dict.fromkeys(paths)) for machine, paths in self._command_paths.items()}
         for machine, paths in command_paths.items():
             self._choose_contact(machine, machine, paths[0].host)
-        machines = [name for name in sorted({*requests, *command_paths}) if may_read(name) and name not in self._busy]
+        scanners = self.baselines.last_scanners(self._routes, () if self._manages_controller else [CONTROLLER])
+        for machine in scanners.keys() & self._callers.keys():
+            self._choose_contact(machine, machine, self._callers[machine])
+        machines = [
+            name for name in sorted({*requests, *command_paths, *scanners}) if may_read(name) and name not in self._busy
+        ]
         # If nothing was changed, a repeated call would only find what its task has just found.
         readers = apply_readers(self._ledger, {name: requests[name] for name in machines}, probes=self._has_acted)
-        return {name: replace(reader, command_paths=command_paths.get(name, ())) for name, reader in readers.items()}
+        return {
+            name: replace(reader, command_paths=command_paths.get(name, ()), scanner=scanners.get(name))
+            for name, reader in readers.items()
+        }
 
     def _choose_contact(self, machine: str, scope: str, host: str) -> None:
         """Read `machine` through the connection with which `host` has worked on `scope`, unless it has one already."""
@@ -364,6 +408,8 @@ class LastReading:
                 update(self._ledger, partial(self._transaction_for, group))
             except AuthorError as error:  # the run itself is complete
                 answers |= dict.fromkeys((state.machine for state in group), DirectCallFailure(str(error)))
+        for machine, phrase in self._record_baselines(states):
+            notes[f"{phrase}. See the setting watched_directories."].append(machine)
         for machine, answer in answers.items():
             if isinstance(answer, DirectCallFailure):
                 notes[
@@ -373,6 +419,15 @@ class LastReading:
                 notes[f"{_NO_DRIFT}: {join_names(names, _MAX_NAMES)}"].append(machine)
         mask = self._project.secrets.mask
         return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
+
+    def _record_baselines(self, states: Sequence[MachineState]) -> Iterator[tuple[str, str]]:
+        """Update the baselines, and yield each machine with what is wrong with its watched directories."""
+        scans = {state.machine: state.scan for state in states if state.scan is not None}
+        yield from ((state.machine, phrase) for state in states for phrase in state.unwatched)
+        try:
+            yield from self.baselines.record(scans)
+        except AuthorError as error:  # the run itself is complete
+            yield from ((machine, f"the baseline was not updated: {error}") for machine in scans)
 
     def command_paths_edit(self, succeeded: Collection[str], *, is_partial: bool) -> Edit:
         """Return the edit that records the paths which make commands of the hosts in `succeeded` unnecessary.

@@ -15,7 +15,7 @@ from collections import Counter
 from contextlib import contextmanager, nullcontext
 from functools import partial
 from itertools import chain
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -49,6 +49,7 @@ if TYPE_CHECKING:
 
     from pyplay.calls.direct_calls import OpenPlay
     from pyplay.calls.login_guard import LoginGuard
+    from pyplay.inspection.baseline_update import BaselineUpdate
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.undo import UndoRule
     from pyplay.ledger.store.sql import Ledger
@@ -120,6 +121,13 @@ class Remover:
         self.has_run = False
         self.waiting_hosts: list[str] = []
         self.open_play: OpenPlay | None = None
+
+    @cached_property
+    def baselines(self) -> BaselineUpdate:
+        """The scans that were made before the removals."""
+        from pyplay.inspection.baseline_update import BaselineUpdate  # noqa: PLC0415  # it loads the workers' code
+
+        return BaselineUpdate(self.project.settings, self.ledger)
 
     @cached_property
     def _declarations(self) -> Declarations:
@@ -270,6 +278,7 @@ class Remover:
         if not requested:
             return
         from pyplay.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
+        from pyplay.inspection.scanning import Scanned  # noqa: PLC0415
         from pyplay.removal.execute.removal_calls import RemovalCall  # noqa: PLC0415
 
         # Check mode cannot end a login. But after a lockout, only the guard's open connections reach the machines.
@@ -277,7 +286,10 @@ class Remover:
 
         open_play = None if guard and guard.undoing else self.open_play
 
-        def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
+        def on_answer(machine: str, answer: DirectCallFailure | Scanned | Sequence[RemovalAnswer]) -> None:
+            if isinstance(answer, Scanned):
+                self.baselines.add(machine, answer.scan)
+                answer = cast("Sequence[RemovalAnswer]", answer.answer)
             if isinstance(answer, DirectCallFailure):
                 answer = [RemovalAnswer(Status.FAILED, UNREACHABLE if answer.unreachable else "", quote=answer.reason)]
             if answer and answer[-1].reason == UNREACHABLE:
@@ -294,10 +306,14 @@ class Remover:
                     guard.note_undo(machine, f"the removal of {describe(removal.entry)}", is_known=not removal.loss)
             on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
 
-        calls = {
+        calls: dict[str, Any] = {
             name: RemovalCall(self.ledger, group, self._run, check=check, diff=diff)
             for name, group in requested.items()
         }
+        if not (check or (guard and guard.undoing)):
+            routes = {name: [removal.claim.route for removal in group] for name, group in requested.items()}
+            scanners = self.baselines.first_scanners(routes)
+            calls |= {name: partial(scanner.before, calls[name]) for name, scanner in scanners.items()}
         if open_play:
             open_play.call({name: calls.pop(name) for name in requested if name in open_play.hosts}, on_answer)
         if calls:  # they need workers of their own

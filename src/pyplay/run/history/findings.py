@@ -15,6 +15,7 @@ The log states the others as they are, in its `notes`:
 
 - `ERROR` with the result `error`: the run might have been meant for the host, or without one, for its inventory;
 - `DRIFT`: the number of resources that have drifted;
+- `UNMANAGED`: the number of unmanaged changes, which only the next check for drift ends;
 - `DRIFTED` and a task's address: 1 until a run has looked at the task's drifted resource. The result says if it loops;
 - `PROBE`: 1 if a check for drift could not reach the host, or a read has failed there;
 - `LOGIN`: 1 if the host has refused a new login after a change, with the reason as the result;
@@ -53,7 +54,7 @@ START, RUN, SUCCESS, FAILURE, ERROR, CHECK = "start", "run", "success", "failure
 DRIFT, HANDLER, UPDATE, IDLE, RETIRED, MOVED = "drift", "handler ", "update", "idle", "retired", "moved"
 UNDO, PROBE, SELECTS, EXPECTS, STACK, SHARED = "undo", "probe", "selects", "expects", "stack", "shared"
 DRIFTED, IN_LOOP, UNDOING, LOGIN = "drifted ", "item", "undoing ", "login"
-ROLLBACK = "rollback"
+ROLLBACK, UNMANAGED = "rollback", "unmanaged"
 NOT_REACHED, UNREAD = "not reached", "unread source"
 _BAD_RESULTS = ("unreachable", "failed", "interrupted")
 _STAGES = (BEGUN, INTENDED, UNTOLD, REVERTED, FINISHED, WITHDRAWN)

@@ -24,6 +24,7 @@ from pyplay.run.history.findings import (
     SUCCESS,
     UNDO,
     UNDOING,
+    UNMANAGED,
     UPDATE,
 )
 from pyplay.run.history.pending_work import PendingKind, PendingWork
@@ -185,6 +186,7 @@ def row_document(
         "left": None,
         "planned": planned and run_document(planned),
         "drift": drift and run_document(drift),
+        "unmanaged": run_document(aspects[UNMANAGED]) if UNMANAGED in aspects else None,
     }
 
 

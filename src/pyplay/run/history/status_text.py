@@ -121,6 +121,8 @@ def notes(row: Document) -> Iterator[str]:
             yield f"{count} {noun}{'' if count == 1 else 's'} {verb}"
         if row[key] and row[key]["result"] not in ("ok", "partial"):
             yield f"last {check}: {row[key]['result']}"
+    if row["unmanaged"] and (count := row["unmanaged"]["changes"]):
+        yield f"{count} unmanaged change{'' if count == 1 else 's'}"
 
 
 def _cause_note(row: Document) -> str:
@@ -175,6 +177,7 @@ _METRICS: tuple[tuple[str, str, Callable[..., int], str], ...] = (
     ("changed_tasks", "last_run", _changes, "Tasks that changed something in the last run outside check mode."),
     ("planned_tasks", "planned", _changes, "Tasks that would change something, according to the last plan or check."),
     ("drifted_resources", "drift", _changes, "Resources of the host that have drifted."),
+    ("unmanaged_changes", "unmanaged", _changes, "Unmanaged changes in the watched directories of the host."),
     ("pending_handlers", "pending_handlers", len, "Handlers that were notified and have not run."),
 )
 

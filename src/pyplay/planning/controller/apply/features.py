@@ -14,6 +14,7 @@ from pyplay.planning.controller.apply.progress import ApplyFeature
 from pyplay.recording.controller.applied_actions import AppliedActions
 from pyplay.recording.controller.command_files import CommandFiles
 from pyplay.recording.controller.first_reading import read_unchecked
+from pyplay.recording.controller.first_scans import FirstScans
 from pyplay.recording.controller.rebuilt_hosts import findings_of_rebuilt
 from pyplay.recording.controller.refresh import LastReading
 from pyplay.recording.controller.step_signatures import AppliedSteps
@@ -21,6 +22,7 @@ from pyplay.recording.controller.unread_trees import UnreadTrees
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
+    from pyplay.scheduler.context import Observer
     from pyplay.tasks.contract.messages import TaskResult
 
 # ruff: noqa: D102  # `ApplyFeature` documents the hooks
@@ -96,6 +98,9 @@ class Readings(ApplyFeature):
         if not self._has_removals:
             apply.before_disconnecting = partial(self._reading.read_in, may_read=apply.guard.may_read)
 
+    def observing(self, observer: Observer) -> Observer:
+        return FirstScans(observer, self.apply.plan, self.apply.guard, self._reading.baselines)
+
     def result_received(self, result: TaskResult) -> None:
         self._reading.add(result)
 
@@ -103,7 +108,7 @@ class Readings(ApplyFeature):
         apply = self.apply
         if self._has_removals and apply.code != INTERRUPTED:
             self._reading.follow_edits(apply.edits)
-            self._reading.read_after_removals(apply.removed, apply.guard)
+            self._reading.read_after_removals(apply.removed, apply.scans, apply.guard)
         for note in self._reading.record(apply.succeeded):
             apply.console.write_note(note)
         command_paths = self._reading.command_paths_edit(apply.succeeded, is_partial=apply.is_partial)
@@ -115,7 +120,7 @@ class HostRecords(ApplyFeature):
 
     def begin(self) -> None:
         self._trees = UnreadTrees()
-        self._files = CommandFiles(self.apply.plan)
+        self._files = CommandFiles(self.apply.plan, self.recording.recorder.observed)
         self._steps = AppliedSteps(self.recording.ledger, self.recording.stack)
         edit_records(self.recording.ledger, self.recording.stack, self._steps.edit_at_begin(self.apply.plan))
 
@@ -126,7 +131,6 @@ class HostRecords(ApplyFeature):
     def end(self) -> None:
         apply, ledger, stack = self.apply, self.recording.ledger, self.recording.stack
         mask, has_all_hosts = apply.project.secrets.mask, not apply.project.options.limit
-        self._files.record(ledger)
         edits = [
             self._steps.edit_at_end(apply.plan, apply.succeeded, apply.observer.has_run),
             self._trees.edit(apply.succeeded if apply.is_whole_run else (), mask),

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
+    from pyplay.inspection.baseline_update import BaselineUpdate
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.runs import RunRecord
     from pyplay.plan.model.removals import Removal
@@ -70,6 +71,7 @@ class ApplyProgress(RunProgress):
         has_run_all_tasks: Whether nothing has failed, except for the handlers of the `retried` hosts.
         removed: The removals that have been made, once the feature `Removals` has ended.
         edits: The `Remover.edits` of those.
+        scans: The scans that were made before those.
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
         source: Where the apply's revision comes from. None if it stores none.
         unreverted: In a rollback, the hosts that have missed a revert.
@@ -108,6 +110,7 @@ class ApplyProgress(RunProgress):
         self.way_back = ""
         self.removed: list[Removal] = []
         self.edits: list[tuple[str, ...]] = []
+        self.scans: list[BaselineUpdate] = []
         self.before_disconnecting: Callable[[LastingRun], None] | None = None
 
     @property

@@ -57,6 +57,7 @@ class Removals(ApplyFeature):
         apply.code = prune(self._pruner, apply.playbooks, self.recording, apply.plan.orphans, _outcome_of_tasks(apply))
         apply.removed = [*replacer.done, *self._pruner.done]
         apply.edits = [*replacer.edits, *self._pruner.edits]
+        apply.scans = [replacer.baselines, self._pruner.baselines]
 
     def _new_remover(self) -> Remover:
         return Remover(self.apply.project, self.apply.console, self.recording.ledger, self.apply.guard)

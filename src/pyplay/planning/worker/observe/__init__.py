@@ -4,6 +4,5 @@ The Runner scans the watched directories around each call (`remote.file_watch`).
 that, and adds the answer to the task's result. `overlaps` decides whether a change can be attributed to the task.
 `observed_summary` has the lines for the end of the apply.
 
-`ledger.observed_files` records the files, `inspection.observed` compares them, and `removal.undo.observed` restores
-them.
+`ledger.observed_files` records the files, and `removal.undo.observed` restores them.
 """

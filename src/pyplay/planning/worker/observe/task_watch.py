@@ -57,7 +57,7 @@ _MAX_DIFF_SIZE = 1 << 17  # if `max_diff_size` is larger or unlimited
 _MAX_FILES = 40_000  # all entries of two scans
 _DATABASES = (Observation.PACKAGE_DATABASE, Observation.ACCOUNT_DATABASE)
 _LIMITS = {
-    "entries": "the watched directories have more than 20,000 entries or 40 levels, so no changed files are listed",
+    "entries": "the watched directories have more than 20,000 entries or 40 levels, so changed files are missed",
     "bytes": "the watched files are too large, so some changes have no diff and cannot be restored",
     "report": "a task changed too many files to list them",
 }

@@ -1,0 +1,168 @@
+"""The *baseline* of a machine: the expected state of its watched directories, which all stacks share.
+
+It is a `Manifest`, with names, metadata and keyed digests, but no content. A difference from it that no task manages is
+an *unmanaged change*. It is stored in two encrypted documents, so that an apply which changes nothing loads only the
+small `Header`. One that was encrypted with another key, or taken from a replaced machine, counts as missing.
+"""
+
+from __future__ import annotations
+
+import json
+from base64 import b64decode, b64encode
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.documents import BASELINE, BASELINE_FILES, MACHINE
+from pyplay.ledger.machines import bindings_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.ledger.model import Document, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+
+KINDS = (MACHINE, BASELINE, BASELINE_FILES)
+"""The kinds of the documents from which a baseline is read."""
+UNREADABLE = "?"
+
+
+class FileState(NamedTuple):
+    """A file, directory or link. `content` is a keyed digest of a file's content or a link's target."""
+
+    type: int
+    mode: int
+    owner: int
+    group: int
+    content: str
+
+    @property
+    def is_unread(self) -> bool:
+        """Whether `content` stands only for the size and time of a file that its reader could not read."""
+        return self.content.startswith(UNREADABLE)
+
+
+class Manifest(NamedTuple):
+    """The `files` at and below `roots`. The members of the `closed` directories, which end in a slash, are unknown."""
+
+    roots: tuple[str, ...]
+    closed: tuple[str, ...]
+    files: dict[str, FileState]
+
+    def covers(self, path: str) -> bool:
+        """Whether it is known if `path` exists."""
+        is_inside = any(f"{path}/".startswith(f"{root.rstrip('/')}/") for root in self.roots)
+        return is_inside and not path.startswith(self.closed)
+
+    def differences(self, other: Manifest) -> Iterator[tuple[str, Sequence[str]]]:
+        """Yield each path that differs in `other`, with its changed fields. A created or deleted one has a new type."""
+        for path in self._unequal_paths(other):
+            names = _known_differences(self.files.get(path), other.files.get(path))
+            if names and self.covers(path) and other.covers(path):
+                yield path, names
+
+    def _unequal_paths(self, other: Manifest) -> set[str]:
+        return {path for path, _ in self.files.items() ^ other.files.items()}
+
+    def with_all_of(self, now: Manifest) -> Manifest:
+        """Return this baseline after everything in `now` was accepted."""
+        files = {path: state for path, state in self.files.items() if not now.covers(path)} | now.files
+        closed = {path for path in (*self.closed, *now.closed) if not (self.covers(path) or now.covers(path))}
+        return Manifest(tuple(sorted({*self.roots, *now.roots})), tuple(sorted(closed)), files)
+
+    def after_run(
+        self, earlier: Sequence[Manifest], now: Manifest, managed_fields: Callable[[str], Collection[str]]
+    ) -> Manifest:
+        """Return this baseline after a run, which has found the `earlier` states and has left the state `now`.
+
+        A field follows the run only if the run found it as expected. So a manual edit stays a difference, even if the
+        run has edited the same file again. But nothing is left of it in a file that the run has created or deleted.
+        """
+        following = self.with_all_of(now)
+        for path in filter(now.covers, filter(self.covers, self._unequal_paths(now))):
+            expected, state = self.files.get(path), now.files.get(path)
+            found = [manifest.files.get(path) for manifest in earlier if manifest.covers(path)]
+            if any("type" in _differences(each, state) for each in found):
+                continue
+            edited = set(_known_differences(expected, state))
+            edited.intersection_update(*(_differences(expected, each) for each in found))
+            if edited:
+                edited.difference_update(managed_fields(path))
+            if state is not None and expected is not None and "type" not in edited:
+                if state.is_unread and not expected.is_unread:  # a user who reads less has made this run
+                    edited.add("content")
+                following.files[path] = state._replace(**{name: getattr(expected, name) for name in edited})
+            elif edited and expected is None:
+                del following.files[path]
+            elif edited and expected is not None:
+                following.files[path] = expected
+        return following
+
+
+def _differences(old: FileState | None, new: FileState | None) -> Sequence[str]:
+    if old is None or new is None:
+        return () if old is new else ("type",)
+    return [name for name, before, after in zip(FileState._fields, old, new, strict=True) if before != after]
+
+
+def _known_differences(old: FileState | None, new: FileState | None) -> Sequence[str]:
+    """Return the `_differences`, without the content if it was read on one side only."""
+    is_comparable = old is None or new is None or old.is_unread == new.is_unread
+    return [name for name in _differences(old, new) if is_comparable or name != "content"]
+
+
+def managed_fields(entry: LedgerEntry | None) -> set[str]:
+    """Return the fields of a `FileState` that the tasks of a path's `entry` manage, or are told to ignore."""
+    names: set[str] = set()
+    for claim in entry.claims if entry else ():
+        if not claim.implied:
+            ignored = claim.lifecycle.get("ignore_changes")
+            names.update(("type", *claim.watched, *(ignored if is_list(ignored) else ())))
+    if "all" in names:
+        return set(FileState._fields)
+    return names | {"content"} if "target" in names else names
+
+
+class Header(NamedTuple):
+    """How a baseline was taken.
+
+    Attributes:
+        watched: The values of the setting `watched_directories` that it has been taken for.
+        route: The variables that say as which user to read the machine.
+        is_root: Whether that user is root.
+        binding: With `machine_id`, it tells which machine has answered. See `pyplay.ledger.machines`.
+    """
+
+    watched: Sequence[str]
+    route: JsonObject
+    is_root: bool
+    binding: str
+    machine_id: str
+
+
+def header_of(ledger: Ledger, machine: str) -> Header | None:
+    """Return the header of the baseline of `machine`, if it has one."""
+    body = ledger.document(BASELINE, machine).body
+    fields: Any = body and ledger.codec.decrypt(body)
+    if not is_list(fields):
+        return None
+    header, known = Header(*fields), ledger.document(MACHINE, machine).body
+    is_current = known and header.binding in bindings_of(known) and header.machine_id in ("", known.get("id"))
+    return header if is_current else None
+
+
+def baseline_of(ledger: Ledger, machine: str) -> Manifest | None:
+    """Return the baseline of `machine`, if it has one."""
+    body = header_of(ledger, machine) and ledger.document(BASELINE_FILES, machine).body
+    if not (data := body and ledger.codec.read_content(b64decode(body))):
+        return None
+    roots, closed, files = json.loads(data)
+    return Manifest(tuple(roots), tuple(closed), {path: FileState(*state) for path, state in files.items()})
+
+
+def storing(ledger: Ledger, machine: str, header: Header, baseline: Manifest) -> Iterable[Document]:
+    """Return the documents that store a baseline."""
+    _digest, blob = ledger.codec.content(json.dumps(baseline, separators=(",", ":")).encode())
+    bodies = {BASELINE: ledger.codec.encrypt(header), BASELINE_FILES: b64encode(blob).decode()}
+    return [replace(ledger.document(kind, machine), body=body) for kind, body in bodies.items()]
