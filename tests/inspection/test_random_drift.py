@@ -124,6 +124,21 @@ class Example:
         (self.directory / own).chmod(0o666)
         os.utime(self.directory / "a", (1, 1))
 
+    def edit_unnamed(self, number):
+        """Change a file that no task names, and return its path."""
+        path = self.root / "host/unnamed" / f"{self.directory.name}.{number}"
+        how = self.dice.choice(("append", "chmod", "delete", "create", "link"))
+        if how == "append":
+            path.write_text("by hand\n")
+        elif how == "chmod":
+            path.chmod(0o700)
+        elif how == "delete":
+            path.unlink()
+        else:
+            path = path.with_name(f"{path.name}.new")
+            path.touch() if how == "create" else path.symlink_to("elsewhere")
+        return str(path)
+
     def edit(self):
         """Change one thing that a task manages, and return what that was."""
         choices = [(how, path) for path in sorted(self.contents) for how in ("append", "same size", "delete")]
@@ -158,6 +173,13 @@ def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):
     setup = f"mkdir host; tar cf app.tar -C app a b lib; cp -r app origin; cd origin; {commit}"
     subprocess.run(["sh", "-ec", setup], cwd=pyplay.root, check=True)
 
+    pyplay.write({f"host/unnamed/{each.directory.name}.{number}": "" for each in examples for number in range(2)})
+    pyplay.environ["PYPLAY_WATCHED_DIRECTORIES"] = str(pyplay.root / "host")
+    by_hand, edited = set(), set()
+
+    def unmanaged():
+        return {each["path"] for each in json.loads(pyplay("drift", "--json").out)["hosts"]["localhost"]["unmanaged"]}
+
     def drifted():
         done = pyplay("drift", "--json")
         report = json.loads(done.out)["hosts"]["localhost"]
@@ -169,11 +191,17 @@ def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):
     for number in range(2):  # the second apply meets the edits
         done = pyplay(*APPLY, f"-efirst={number == 0}")
         assert done.code == 0, done.out[-3000:] + done.err
+        # A manual edit of a named file remains unless a task has rewritten the file.
+        assert unmanaged() - edited == by_hand
         for example in examples:
             example.use(f"lib/own{number}")
         assert drifted().keys() == {each.directory.name for each in examples if each.stays_edited}
-        assert [pyplay("drift", "--accept").code, pyplay("drift").code] == [0, 0]
+        assert [pyplay("drift", "--accept").code, pyplay("drift", "--strict").code] == [0, 0]
         edits = {example.directory.name: example.edit() for example in examples}
+        by_hand = {example.edit_unnamed(number) for example in examples}
+        edited = {edit.rpartition(" ")[2] for edit in edits.values()}
+        marks = {str(path) for example in examples for path in example.marks}  # a task may name one by a pattern
+        assert unmanaged() - marks == by_hand
         found = drifted()
         assert [edit for name, edit in edits.items() if name not in found] == []
         for edit in edits.values():  # later tasks need the file

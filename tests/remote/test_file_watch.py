@@ -2,6 +2,8 @@
 
 import json
 import os
+import subprocess
+import time
 from pathlib import Path
 
 import pytest
@@ -56,7 +58,7 @@ def test_a_link_is_not_followed(tmp_path):
 
 
 def test_another_file_system_is_not_entered():
-    scan = file_watch.Scan(["/dev"], {})
+    scan = file_watch.Scan(["/dev"])
     mounted = [path for path in scan.entries if path != "/dev" and os.path.ismount(path) and Path(path).is_dir()]
     assert mounted
     assert not [path for path in scan.entries if path.startswith(tuple(each + "/" for each in mounted))]
@@ -99,3 +101,42 @@ def test_an_invalid_report_lists_nothing_and_says_so(report):
     answer = answer_of(report)
     assert not answer.files
     assert "invalid" in answer.limit
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("true", {}),
+        ("echo b >deep/file", {"deep/file": "update"}),
+        ("chmod 700 deep/file", {"deep/file": "update"}),
+        ("ln -sfn other deep/link", {"deep/link": "update"}),
+        ("rm deep/link", {"deep/link": "remove"}),
+        ("touch deep/new", {"deep/new": "create"}),
+    ],
+)
+def test_a_scan_is_reused_only_while_nothing_has_changed(tmp_path, monkeypatch, line, expected):
+    (tmp_path / "deep").mkdir()
+    (tmp_path / "deep/file").write_text("a\n")
+    (tmp_path / "deep/link").symlink_to("file")
+    time.sleep(0.05)  # longer than a tick of the clock that gives files their times
+    monkeypatch.setattr(file_watch, "_RECENT_SECONDS", 0)
+    assert changes(tmp_path, lambda: None) == {}
+    _, first = file_watch.Watch.latest
+    assert changes(tmp_path, lambda: subprocess.run(["sh", "-c", line], cwd=tmp_path, check=True)) == expected
+    assert (file_watch.Watch.latest[1] is first) == (not expected)
+
+
+def test_a_directory_that_is_too_large_is_read_once_and_the_others_stay_watched(tmp_path, monkeypatch):
+    large, small = tmp_path / "large", tmp_path / "small"
+    large.joinpath(*"d" * 45).mkdir(parents=True)
+    small.mkdir()
+    request = {"directories": [str(large), str(small)], "diff": False, "diff_size": 100}
+    watch = file_watch.begin(request)
+    (small / "new").touch()
+    opened, real_open = [], os.open
+    monkeypatch.setattr(
+        os, "open", lambda name, *args, **options: opened.append(name) or real_open(name, *args, **options)
+    )
+    report = json.loads(watch.end())
+    assert ([each["id"] for each in report["resources"]], report["limit"]) == ([str(small / "new")], "entries")
+    assert opened == [str(small), "new"]

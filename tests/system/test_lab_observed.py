@@ -54,7 +54,7 @@ def test_links_edits_sudo_rules_and_secrets_are_shown_and_restored_batch_by_batc
     assert "Edit" in run(lab, "runs", "changes", "--host", "h2", "--path", "/etc/login.defs")
 
     lab.exec("h2", "echo edited >/etc/motd.shop", check=True)
-    assert "/etc/motd.shop: note: content changed since the task 'Greet' ran" in run(lab, "drift")
+    assert "unmanaged /etc/motd.shop: content changed  [written by Greet]" in run(lab, "drift")
     out += run(lab, "runs", "show", "--diff") + run(lab, "undo", "last", "--auto-approve", "--diff", code=2)
     assert [lab.exec(host, "ls /etc/sudoers.d/shop /etc/token") for host in HOSTS] == ["/etc/token\n"] * len(HOSTS)
 
@@ -66,6 +66,33 @@ def test_links_edits_sudo_rules_and_secrets_are_shown_and_restored_batch_by_batc
     assert "batch 3 of 3" in restored.lower()
     assert {host: lab.exec(host, SNAPSHOT) for host in HOSTS} == before
     assert not [secret for secret in secrets if secret in out + restored]
+    assert run(lab, "drift", "--strict").startswith("No drift on 3 hosts")
+
+
+@pytest.mark.usefixtures("hosts")
+def test_drift_lists_hot_fixes_and_counts_the_files_of_packages(lab):
+    lab.exec("h1", "apt-get install -y demo=1.0", check=True)
+    write(lab, {"name": "Shop", "copy": {"dest": "/etc/cron.d/shop", "content": "# shop\n"}}, hosts="h1")
+    run(lab, "apply", "site.yml", "--auto-approve")
+    lab.exec("h1", "apt-get install -y demo=2.0", check=True)
+    assert "    ~ 1 file that packages have installed or upgraded\n\nNo drift" in run(lab, "drift", "--strict")
+
+    fixes = "echo '* * * * * true' | crontab -; echo >>/root/.ssh/authorized_keys; touch /etc/cron.d/stray"
+    lab.exec("h1", f"{fixes}; echo >>/etc/demo.conf; touch /etc/ld.so.cache~", check=True)
+    write(
+        lab,
+        {"name": "Shop", "copy": {"dest": "/etc/cron.d/shop", "content": "\n"}},
+        {"user": {"name": "shop"}},
+        hosts="h1",
+    )
+    run(lab, "apply", "site.yml", "--auto-approve")
+    changes = json.loads(run(lab, "drift", "--strict", "--json", code=2))["hosts"]["h1"]["unmanaged"]
+    assert [(each["path"], each["beside"]) for each in changes] == [
+        ("/etc/cron.d/stray", "Shop"),
+        ("/etc/demo.conf", None),
+        ("/root/.ssh/authorized_keys", None),
+        ("/var/spool/cron/crontabs/root", None),
+    ]
 
 
 @pytest.mark.usefixtures("h3_is_reset_afterwards")

@@ -106,6 +106,23 @@ class Scan:
             self._add_root(directory)
         self._known, Scan._latest = {}, self.entries
 
+    def is_current(self) -> bool:
+        """Whether nothing has changed, which is faster to find out than what has.
+
+        Half of /etc is links. They need no check, because replacing one changes its directory.
+        """
+        for path, entry in self.entries.items():
+            if entry.stamp is None:
+                return False
+            if not stat.S_ISLNK(entry.status.st_mode):
+                try:
+                    status = os.lstat(path)
+                except OSError:
+                    return False
+                if status.st_ctime_ns != entry.stamp[0] or status.st_ino != entry.stamp[1]:
+                    return False
+        return True
+
     def _add_root(self, directory: str) -> None:
         root = os.path.realpath(directory)
         try:
@@ -278,6 +295,7 @@ def _public_text(entry: "Entry | None", max_size: int, private: set) -> "str | N
 class Watch:
     """The watch of one call. It begins when it is created."""
 
+    latest: tuple = None, None  # the state of the roots at the Runner's last scan for a watch, and that scan
     waiting: dict = {}  # noqa: RUF012  # the watches that a later call ends, by their `begins`
 
     def __init__(self, request: dict) -> None:
@@ -288,7 +306,13 @@ class Watch:
         self._before = self._scan()
 
     def _scan(self) -> Scan:
-        scan = Scan(self._request["directories"])
+        directories = self._request["directories"]
+        paths = map(os.path.realpath, directories)
+        roots = [(path, os.path.lexists(path), _is_searchable_by_all(os.path.dirname(path))) for path in paths]
+        latest_roots, scan = Watch.latest
+        if scan is None or roots != latest_roots or not scan.is_current():
+            scan = Scan(directories)
+            Watch.latest = roots, scan
         if scan.too_large or scan.lacks_content:
             self._limit = "entries" if scan.too_large else "bytes"
         return scan
@@ -296,7 +320,7 @@ class Watch:
     def end(self) -> bytes:
         """Return the report."""
         before, after = self._before, self._scan()
-        old, new = before.entries, after.entries
+        old, new = ({}, {}) if after is before else (before.entries, after.entries)
         renewed = [path for path, entry in new.items() if old.get(path) is not entry]
         changed = [
             path for path in (*renewed, *(old.keys() - new.keys())) if not _is_same(old.get(path), new.get(path))

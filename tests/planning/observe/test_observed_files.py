@@ -240,26 +240,25 @@ def test_a_later_diff_hides_what_a_secret_task_has_written_and_the_ledger_encryp
     assert not any(text in stored for text in (CANARY, CANARY.encode().hex().upper()))
 
 
-def test_drift_has_notes_until_they_are_accepted(pyplay, etc):
+def test_drift_names_the_task_that_wrote_a_changed_file(pyplay, etc):
     later = [{"file": {"path": "{{ etc }}/new/file", "mode": "0600"}}]
     later += [{"lineinfile": {"path": "{{ etc }}/app.conf", "line": "debug=no"}}]
     write_play(pyplay, etc, shell("Configure", MANY), *later)
     run(pyplay, *APPLY)
-    assert "note" not in run(pyplay, "drift")
+    assert "unmanaged" not in run(pyplay, "drift", "--strict")
     (etc / "link").unlink()
     (etc / "old.conf").write_text("back")
     (etc / "new/file").write_text("edited")
-    done = pyplay("drift", "--json")
-    report = json.loads(done.out)
-    notes = {note["id"].removeprefix(f"{etc}/"): note["reason"] for note in report["hosts"]["localhost"]["notes"]}
-    assert notes == {
-        "link": "deleted since the task 'Configure' ran",
-        "new/file": "content changed since the task 'Configure' ran",
-        "old.conf": "created again since the task 'Configure' ran",
+    report = json.loads(pyplay("drift", "--json").out)
+    changes = report["hosts"]["localhost"]["unmanaged"]
+    assert {each["path"].removeprefix(f"{etc}/"): (each["change"], each["written_by"]) for each in changes} == {
+        "link": ("deleted", "Configure"),
+        "new/file": ("changed", "Configure"),
+        "old.conf": ("created", "Configure"),
     }
-    assert (done.code, report["has_drift"]) == (0, False)
+    assert (report["unmanaged_changes"], report["has_drift"]) == (3, False)
     run(pyplay, "drift", "--accept")
-    assert "note" not in run(pyplay, "drift")
+    assert "unmanaged" not in run(pyplay, "drift", "--strict")
 
 
 def test_drift_does_not_look_through_a_link_that_has_replaced_a_directory(pyplay, etc):
@@ -267,10 +266,10 @@ def test_drift_does_not_look_through_a_link_that_has_replaced_a_directory(pyplay
     (etc / "sites/shop").write_text("x")
     write_play(pyplay, etc, shell("Move", "mv sites moved; ln -s moved sites"))
     run(pyplay, *APPLY)
-    assert "note:" not in run(pyplay, "drift")
+    assert "unmanaged" not in run(pyplay, "drift")
     (etc / "moved/shop").unlink()
-    notes = [line for line in run(pyplay, "drift").splitlines() if "note:" in line]
-    assert [f"{etc}/moved/shop: note: deleted" in line for line in notes] == [True]
+    lines = [line for line in run(pyplay, "drift").splitlines() if "unmanaged /" in line]
+    assert [f"{etc}/moved/shop: deleted" in line for line in lines] == [True]
 
 
 def test_an_undo_lists_the_files_and_restores_them_only_on_request(pyplay, etc):
@@ -287,7 +286,7 @@ def test_an_undo_lists_the_files_and_restores_them_only_on_request(pyplay, etc):
     assert snapshot(etc) == applied
     run(pyplay, *UNDO, "--restore-files", "Conf*")
     assert snapshot(etc) == before | {"other": applied["other"]}
-    assert "note" not in run(pyplay, "drift")
+    assert "unmanaged" not in run(pyplay, "drift")
     assert "nothing to do" in run(pyplay, *UNDO, "--restore-files", "Configure")
     assert "'Configure', 'Other'" in run(pyplay, *UNDO, "--restore-files", "Typo", code=5)
 
@@ -428,7 +427,7 @@ def test_too_many_entries_are_reported_once_and_the_apply_continues(pyplay, etc)
     etc.joinpath(*"d" * 45).mkdir(parents=True)
     write_play(pyplay, etc, shell("One", "touch one"), shell("Two", "touch two"))
     out = run(pyplay, *APPLY)
-    assert (out.count("more than 20,000 entries"), listed(out, etc)) == (1, [])
+    assert (out.count("so changed files are missed"), listed(out, etc)) == (1, [])
     assert (etc / "two").exists()
 
 

@@ -32,6 +32,7 @@ from pyplay.inspection.state_reader import Request, StateReader, deciding_claim
 from pyplay.inspection.trees import recursive_aspects
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import SECRET_RUNS, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
@@ -62,13 +63,13 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
+    from pyplay.inspection.scanning import Scanner
     from pyplay.ledger.claims import Report
     from pyplay.ledger.host_records import CommandPath, Edit
     from pyplay.ledger.model import Claim, Document, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.removals import Removal
-    from pyplay.plan.model.steps import Step
     from pyplay.run.project import Project
     from pyplay.tasks.contract.messages import TaskResult
 
@@ -162,9 +163,8 @@ class LastReading:
         self._lost: dict[Key, Attributes] = {}  # the former values of what a failed call has changed
         self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)  # by machine
         self._conditions = Conditions()
-        self._routes: defaultdict[str, list[JsonObject]] = defaultdict(list)  # by machine: those that steps have used
-        self._callers: dict[str, str] = {}  # by machine: the host of the latest of those steps
-        self._manages_controller = False  # whether the controller is to have a baseline
+        # By machine: the routes that steps have used, by their host and text.
+        self._routes: defaultdict[str, dict[tuple[str, str], JsonObject]] = defaultdict(dict)
         self._written_trees: set[Key] = set()  # the archives and checkouts whose files this run has written
         self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
         self._busy: set[str] = set()  # the machines on which a task may still be running
@@ -195,7 +195,8 @@ class LastReading:
                 self._contacts[step.scope or result.host, result.host] = contact
                 self._has_acted |= bool(self.intact)  # even if the task has `changed_when: false`
             if step.route and not result.unreachable:
-                self._add_route(step, contact)
+                self._contacts.setdefault((step.scope or result.host, result.host), contact)
+                self._routes[step.scope or result.host][result.host, dumps(step.route)] = step.route
             for path in (
                 () if is_conditional else command_paths_of(self._stack, result.host, step, self._project.secrets)
             ):
@@ -211,24 +212,6 @@ class LastReading:
             self._add_report(report)
             if report.resource.changes and report.resource.before:
                 self._lost[report.key] = _former_values(report.resource) if result.failed and report.tainted else {}
-
-    def _add_route(self, step: Step, contact: _Contact) -> None:
-        """Note how `step` has reached its machine.
-
-        Most playbooks only pass through the controller, whose own configuration is none of their business.
-        """
-        machine = step.scope or contact.host
-        self._contacts.setdefault((machine, contact.host), contact)
-        self._callers[machine] = contact.host
-        if step.route not in self._routes[machine]:
-            self._routes[machine].append(step.route)
-        if machine == CONTROLLER and not self._manages_controller:
-            watched = self._project.settings.watched_directories
-            is_chosen = watched != WATCHED_BY_DEFAULT and contact.target == contact.host
-            paths = (f"{resource.id.file}/" for resource in step.managed)
-            self._manages_controller = is_chosen or any(
-                path.startswith(tuple(f"{top}/" for top in watched)) for path in paths
-            )
 
     def _add_report(self, report: Report) -> None:
         key = report.key
@@ -317,6 +300,24 @@ class LastReading:
             name: replace(reader, command_paths=command_paths.get(name, ()), scanner=scanners.get(name))
             for name, reader in readers.items()
         }
+
+    def _scanners(self, requests: Mapping[str, Sequence[Request]]) -> dict[str, Scanner]:
+        """Return the last scans, for the machines that have `requests`, or that a step has reached."""
+        routes = defaultdict(list, {name: [each.claim.route for each in own] for name, own in requests.items()})
+        for machine, used in self._routes.items():
+            routes[machine] += used.values()
+            self._choose_contact(machine, machine, next(reversed(used))[0])
+        is_watched = self._watches_controller(requests.get(CONTROLLER, ()))
+        return self.baselines.last_scanners(routes, passing=() if is_watched else [CONTROLLER])
+
+    def _watches_controller(self, requests: Iterable[Request]) -> bool:
+        """Whether the controller is to get a baseline. Most playbooks only pass through it, as to call an API."""
+        watched = self._project.settings.watched_directories
+        contacts = (contact for (scope, _), contact in self._contacts.items() if scope == CONTROLLER)
+        if watched != WATCHED_BY_DEFAULT and any(contact.target == contact.host for contact in contacts):
+            return True
+        directories = tuple(f"{path.rstrip('/')}/" for path in watched)
+        return any(f"{request.entry.key.id.file}/".startswith(directories) for request in requests)
 
     def _choose_contact(self, machine: str, scope: str, host: str) -> None:
         """Read `machine` through the connection with which `host` has worked on `scope`, unless it has one already."""

@@ -1,0 +1,189 @@
+"""`drift` lists what has changed in the watched directories while no run was at work."""
+
+import json
+import sqlite3
+from contextlib import closing
+
+import pytest
+
+from pyplay.ledger.baselines import FileState, Manifest
+
+CANARY = "canary-41c9e07b2d"
+
+
+@pytest.fixture
+def etc(pyplay):
+    pyplay.write({"etc/firewall.conf": "on\n", "etc/conf.d/old.conf": "old\n", "etc/zone/a": ""})
+    pyplay.environ["PYPLAY_WATCHED_DIRECTORIES"] = str(pyplay.root / "etc")
+    return pyplay.root / "etc"
+
+
+def run(pyplay, *words, code=0, **environ):
+    done = pyplay(*words, **environ)
+    assert done.code == code, done.out + done.err
+    return done.out + done.err
+
+
+def apply(pyplay, *tasks, options=(), code=0, name="site.yml"):
+    play = {"hosts": "localhost", "gather_facts": False, "vars": {"etc": str(pyplay.root / "etc")}, "tasks": tasks}
+    pyplay.write({name: json.dumps([play])})
+    return run(pyplay, "apply", name, "--auto-approve", *options, code=code)
+
+
+def copy(name, text="on\n"):
+    return {"name": f"Write {name}", "copy": {"dest": f"{{{{ etc }}}}/{name}", "content": text}}
+
+
+def shell(line, **keywords):
+    return {"shell": f"cd {{{{ etc }}}}; {line}", **keywords}
+
+
+def unmanaged(pyplay, *options, **environ):
+    report = json.loads(pyplay("drift", "--json", *options, **environ).out)["hosts"]["localhost"]
+    return [f"{each['change']} {each['path'].removeprefix(f'{pyplay.root}/etc/')}" for each in report["unmanaged"]]
+
+
+def test_changes_are_listed_without_their_text_until_they_are_accepted(pyplay, etc):
+    apply(pyplay, copy("zone/shop.conf"))
+    pyplay.write({"etc/zone/stray.conf": CANARY, "etc/firewall.conf": CANARY, "etc/firewall.conf~": ""})
+    (etc / "conf.d/old.conf").unlink()
+    (etc / "zone/shop.conf").chmod(0o700)  # its task sets no mode
+    assert unmanaged(pyplay) == [
+        "created zone/stray.conf",
+        "deleted conf.d/old.conf",
+        "changed firewall.conf",
+        "changed zone/shop.conf",
+    ]
+    out = run(pyplay, "drift", "--diff") + run(pyplay, "drift", "--strict", "--format", "markdown", code=2)
+    assert out.count("stray.conf: created  [beside Write zone/shop.conf]") == 2
+    assert (out.count("4 unmanaged changes"), "No drift" in out, CANARY in out) == (2, False, False)
+    assert "4 unmanaged changes" in run(pyplay, "status", "-i", "localhost,", "--exit-code")
+    run(pyplay, "drift", "--accept", "--strict")
+    assert "unmanaged" not in run(pyplay, "status", "-i", "localhost,")
+    assert run(pyplay, "drift", "--strict").startswith("No drift")
+    with closing(sqlite3.connect(pyplay.root / ".pyplay/ledger.db")) as database:
+        assert "stray.conf" not in "".join(database.iterdump())
+
+
+@pytest.mark.long
+def test_runs_accept_only_their_own_changes(pyplay, etc):
+    apply(pyplay, copy("a"))
+    pyplay.write({"etc/firewall.conf": "off\n", "etc/stray": "", "etc/a": "edited\n"})
+    by_hand = ["created stray", "changed firewall.conf"]
+    assert unmanaged(pyplay) == by_hand  # `a` is drift
+    line = {"lineinfile": {"path": "{{ etc }}/conf.d/old.conf", "line": "new"}}
+    for tasks, options, code in [
+        ((copy("a", "new\n"), copy("b"), line, shell("date +%N >>zone/a")), (), 0),
+        ((copy("a", "new\n"), copy("c"), shell("touch zone/b; false")), (), 2),
+        ((copy("a", "new\n"), copy("d")), ("--prune",), 0),
+    ]:
+        apply(pyplay, *tasks, options=options, code=code)
+        assert unmanaged(pyplay) == by_hand
+    apply(pyplay, copy("other"), name="other.yml")
+    for command in ("undo", "last"), ("destroy", "site.yml"):
+        run(pyplay, *command, "--auto-approve")
+        assert sorted(unmanaged(pyplay)) == sorted(by_hand)
+    assert not (etc / "a").exists()
+
+
+@pytest.mark.long
+def test_a_rollback_accepts_only_its_own_changes(pyplay, etc):
+    apply(pyplay, copy("a"))
+    apply(pyplay, copy("a", "bad\n"), copy("b"))
+    (etc / "firewall.conf").write_text("off\n")
+    run(pyplay, "rollback", "--auto-approve")
+    assert ((etc / "b").exists(), unmanaged(pyplay)) == (False, ["changed firewall.conf"])
+
+
+def state(content, mode=0o644):
+    return FileState(0o100000, mode, 0, 0, content)
+
+
+@pytest.mark.parametrize(
+    ("expected", "found", "left", "following"),
+    [
+        (state("a"), [state("a")], state("b"), state("b")),
+        (state("a"), [state("hand")], state("hand and task"), state("a")),
+        (state("a"), [state("a", 0o600)], state("b", 0o600), state("b")),
+        (state("a"), [state("hand")], None, None),
+        (state("a"), [None], state("b"), state("b")),
+        (state("a"), [None], None, state("a")),
+        (None, [state("hand")], state("hand and task"), None),
+        (state("a"), [], state("b"), state("a")),
+        (state("a"), [state("?1")], state("?1"), state("a")),
+        (state("a"), [state("?1"), state("hand")], state("hand"), state("a")),
+        (state("a"), [state("?1"), state("a")], state("b"), state("b")),
+        (state("?1"), [state("a")], state("a"), state("a")),
+    ],
+)
+def test_a_baseline_follows_a_run_only_where_the_run_found_it_intact(expected, found, left, following):
+    def manifest(file):
+        return Manifest(("/etc",), (), {"/etc/x": file} if file else {})
+
+    assert manifest(expected).after_run(list(map(manifest, found)), manifest(left), lambda _: ()) == manifest(following)
+
+
+def test_a_user_who_cannot_enter_a_directory_neither_sees_nor_accepts_its_changes():
+    of_root = Manifest(("/etc",), (), {"/etc/ssl/key": state("a")})
+    of_user = Manifest(("/etc",), ("/etc/ssl/",), {})
+    assert list(of_root.differences(of_user)) == list(of_user.differences(of_root)) == []
+    assert of_root.with_all_of(of_user) == of_user.after_run([], of_root, lambda _: ()) == of_root
+
+
+def test_paths_can_be_ignored(pyplay, etc):
+    ignoring = copy("a") | {"lifecycle": {"ignore_changes": ["content"]}}
+    apply(pyplay, ignoring)
+    pyplay.write({"etc/a": "x", "etc/zone/new/b": "", "etc/b.cache": "", "etc/stray": ""})
+    assert unmanaged(pyplay, PYPLAY_DRIFT_IGNORE=f"{etc}/zone,*.cache") == ["created stray"]
+    assert unmanaged(pyplay) == ["created b.cache", "created stray", "created zone/new/b"]
+
+
+def test_a_secret_name_is_not_shown(pyplay, etc):
+    apply(pyplay, copy(f"{CANARY}.conf") | {"name": "Write", "no_log": True})
+    (etc / f"{CANARY}.conf").chmod(0o700)
+    assert unmanaged(pyplay) == ["changed (secret)"]
+
+
+def test_what_is_not_watched_is_named(pyplay, etc):
+    pyplay.environ["PYPLAY_WATCHED_DIRECTORIES"] = f"{etc},{etc}-typo"
+    warning = f"the watched path {etc}-typo does not exist"
+    assert warning in apply(pyplay, copy("a"))
+    assert warning in run(pyplay, "drift", "--strict")
+    pyplay.write({"srv/a": ""})
+    pyplay.environ["PYPLAY_WATCHED_DIRECTORIES"] = f"{etc},{pyplay.root}/srv"
+    assert "records a baseline" in run(pyplay, "drift", "--strict", code=1)
+    apply(pyplay, copy("a"))
+    assert "?" not in run(pyplay, "drift", "--strict")
+    pyplay.root.joinpath("srv", *"d" * 45).mkdir(parents=True)
+    (etc / "stray").touch()
+    out = run(pyplay, "drift")
+    assert ("srv is not watched" in out, "stray: created" in out, "not fully checked on 1 host" in out) == (True,) * 3
+
+
+def test_the_controller_is_not_watched_for_a_playbook_that_only_passes_through_it(pyplay):
+    pyplay.write({"etc/a": ""})
+    apply(pyplay, copy("b"), shell("true"))
+    assert "unmanaged" not in json.loads(pyplay("drift", "--json").out)["hosts"]["localhost"]
+
+
+@pytest.mark.usefixtures("etc")
+def test_drift_does_not_ask_for_what_no_task_declares(pyplay):
+    absent = {"file": {"path": "{{ etc }}/firewall.conf", "state": "absent"}}
+    apply(pyplay, copy("a"), copy("b"), absent)
+    apply(pyplay, copy("a"))
+    (pyplay.root / "etc/b").unlink()
+    pyplay.write({"etc/firewall.conf": "again"})
+    assert run(pyplay, "drift").count("unmanaged /") == 2
+
+
+def test_drift_does_not_say_that_a_command_would_run_if_its_condition_may_be_false_by_now(pyplay):
+    def command(name, **keywords):
+        return {"name": name, "command": {"cmd": f"touch {name}", "creates": f"{pyplay.root}/{name}"}, **keywords}
+
+    pyplay.write({"etc/a": "", "build.yml": json.dumps([command("included")])})
+    tasks = [copy("b") | {"register": "b"}, command("direct", when="b is changed"), command("static", when="etc > ''")]
+    apply(pyplay, *tasks, {"include_tasks": "build.yml", "when": "b is changed"})
+    for name in "direct", "included", "static":
+        (pyplay.root / name).unlink()
+    drifted = json.loads(pyplay("drift", "--json").out)["hosts"]["localhost"]["drifted"]
+    assert [each["tasks"] for each in drifted] == [["static"]]
