@@ -45,6 +45,7 @@ nav:
           - guides/history.md
           - guides/ledger.md
           - guides/removing.md
+          - guides/unmanaged-changes.md
           - guides/observed-files.md
           - guides/rolling.md
       - Work at scale:

@@ -288,9 +288,7 @@ class LastReading:
         command_paths = {machine: list(dict.fromkeys(paths)) for machine, paths in self._command_paths.items()}
         for machine, paths in command_paths.items():
             self._choose_contact(machine, machine, paths[0].host)
-        scanners = self.baselines.last_scanners(self._routes, () if self._manages_controller else [CONTROLLER])
-        for machine in scanners.keys() & self._callers.keys():
-            self._choose_contact(machine, machine, self._callers[machine])
+        scanners = self._scanners(requests)
         machines = [
             name for name in sorted({*requests, *command_paths, *scanners}) if may_read(name) and name not in self._busy
         ]
