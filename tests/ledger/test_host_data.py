@@ -12,12 +12,13 @@ from ledger_rows import KEY, ledger_at, machine_identity, report, with_claim
 from pretended_hosts import pretend_hosts
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger import documents, intents, machines
+from pyplay.ledger import baselines, documents, intents, machines
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_data import KINDS, Renaming
 from pyplay.ledger.host_records import Action, CommandPath, Edit, edit_records
 from pyplay.ledger.model import Document, Key, Observation, Transaction
 from pyplay.ledger.moves import Move
+from pyplay.ledger.observed_files import ObservedChanges
 from pyplay.ledger.secret_runs import with_secret_run, with_stack_checked
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
@@ -71,7 +72,12 @@ def fill(ledger, host):
     seen = machine_identity("second", address="10.0.0.1")
     ledger.write(machines.recording_transaction(ledger, {host: seen}))  # this sets the entry aside
     created = with_claim(report("Configure", None, {}, file), binding=seen["binding"])
-    Writer(ledger, "run").write([created, replace(created, observation=Observation.OTHER_EFFECTS)])
+    Writer(ledger, "run").write([created])
+    observed = ObservedChanges()
+    observed.add(replace(created, observation=Observation.OTHER_EFFECTS))
+    observed.write(ledger)
+    header = baselines.Header(["/etc"], {}, is_root=True, binding=seen["binding"], machine_id="")
+    ledger.write(Transaction(put=[*baselines.storing(ledger, host, header, baselines.Manifest(("/etc",), (), {}))]))
     intents.add(ledger, [created], "run")
     ledger.write(Transaction(put=[*with_secret_run(ledger, [host])]))
     ledger.write(Transaction(put=[*with_stack_checked(ledger, host, "site.yml", ())]))
@@ -137,6 +143,8 @@ def test_a_rename_adds_to_the_pending_work_of_the_new_name(ledger):
                 documents.VOID,
                 documents.INTENT,
                 documents.OBSERVED,
+                documents.BASELINE,
+                documents.BASELINE_FILES,
                 documents.SECRET_RUNS,
             },
             id="one stack",
