@@ -18,10 +18,12 @@ from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.config.settings import WATCHED_BY_DEFAULT
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.calls.direct_mode import ANSWER, DirectMode, on_open_machines
+from pyplay.inspection.baseline_update import BaselineUpdate
 from pyplay.inspection.differences import Override
 from pyplay.inspection.file_texts import applied_text
 from pyplay.inspection.machine_state import MachineState
@@ -30,6 +32,7 @@ from pyplay.inspection.state_reader import Request, StateReader, deciding_claim
 from pyplay.inspection.trees import recursive_aspects
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import SECRET_RUNS, update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
@@ -39,7 +42,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT
 from pyplay.ledger.secret_runs import content_claims, with_stack_checked
 from pyplay.ledger.selection import Entries, Selection
-from pyplay.recording.controller.done_commands import command_paths_of, replacing_command_paths
+from pyplay.recording.controller.done_commands import Conditions, command_paths_of, replacing_command_paths
 from pyplay.recording.controller.new_readings import (
     Intact,
     OwnChanges,
@@ -55,10 +58,12 @@ from pyplay.report.old_text import layout_of
 from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
+    from pyplay.inspection.scanning import Scanner
     from pyplay.ledger.claims import Report
     from pyplay.ledger.host_records import CommandPath, Edit
     from pyplay.ledger.model import Claim, Document, Key, LedgerEntry
@@ -137,7 +142,7 @@ class LastReading:
     """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
 
     `refreshes` is false under `--no-refresh`. The apply has then not looked at what it calls unchanged.
-    `intact` is the result of `first_reading`.
+    `intact` is the result of `first_reading`, and `baselines` has those of `first_scans`.
     """
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
@@ -146,6 +151,7 @@ class LastReading:
         self._stack = stack
         self._refreshes = refreshes
         self.intact: Mapping[Key, Intact] = {}
+        self.baselines = BaselineUpdate(project.settings, ledger)
 
         # Filled by `add`, while the tasks run.
         # By resource and `Claim.claimant`: the tasks that have made it right or found it so, each with the
@@ -156,6 +162,9 @@ class LastReading:
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
         self._lost: dict[Key, Attributes] = {}  # the former values of what a failed call has changed
         self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)  # by machine
+        self._conditions = Conditions()
+        # By machine: the routes that steps have used, by their host and text.
+        self._routes: defaultdict[str, dict[tuple[str, str], JsonObject]] = defaultdict(dict)
         self._written_trees: set[Key] = set()  # the archives and checkouts whose files this run has written
         self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
         self._busy: set[str] = set()  # the machines on which a task may still be running
@@ -180,12 +189,18 @@ class LastReading:
         if result.in_doubt:
             self._busy.update((result.host, result.delegate or result.host))
         contact = _Contact(result.host, result.delegate or result.host, result.task_id)
+        is_conditional = self._conditions.may_turn_false(self._project.loader.tasks.get(result.task_id), result)
         for step in steps_of(result):
             if traits_of(step.action).runs_command:
                 self._contacts[step.scope or result.host, result.host] = contact
                 self._has_acted |= bool(self.intact)  # even if the task has `changed_when: false`
-            for command_path in command_paths_of(self._stack, result.host, step, self._project.secrets):
-                self._command_paths[command_path.machine].append(command_path)
+            if step.route and not result.unreachable:
+                self._contacts.setdefault((step.scope or result.host, result.host), contact)
+                self._routes[step.scope or result.host][result.host, dumps(step.route)] = step.route
+            for path in (
+                () if is_conditional else command_paths_of(self._stack, result.host, step, self._project.secrets)
+            ):
+                self._command_paths[path.machine].append(path)
         if (notes := notes_of(result)) is None:
             return
         if self._refreshes:
@@ -241,8 +256,12 @@ class LastReading:
             failure = DirectCallFailure(str(result.get("msg")).removeprefix("Task failed: "))
             self._answers |= result.get(ANSWER) or dict.fromkeys(by_host[host], failure)
 
-    def read_after_removals(self, removals: Iterable[Removal], guard: LoginGuard | None) -> None:
-        """Read the machines over new connections, after these `removals` have changed them."""
+    def read_after_removals(
+        self, removals: Iterable[Removal], scans: Iterable[BaselineUpdate], guard: LoginGuard | None
+    ) -> None:
+        """Read the machines over new connections, after the `scans` and `removals`."""
+        for machine, earlier in (pair for each in scans for pair in each.earlier.items()):
+            self.baselines.earlier[machine] += earlier
         for key in (removal.key for removal in removals):
             self._has_acted = True
             if key.kind in ("path", "acl", "patch") or kind_of(key.kind).is_part:
@@ -269,10 +288,34 @@ class LastReading:
         command_paths = {machine: list(dict.fromkeys(paths)) for machine, paths in self._command_paths.items()}
         for machine, paths in command_paths.items():
             self._choose_contact(machine, machine, paths[0].host)
-        machines = [name for name in sorted({*requests, *command_paths}) if may_read(name) and name not in self._busy]
+        scanners = self._scanners(requests)
+        machines = [
+            name for name in sorted({*requests, *command_paths, *scanners}) if may_read(name) and name not in self._busy
+        ]
         # If nothing was changed, a repeated call would only find what its task has just found.
         readers = apply_readers(self._ledger, {name: requests[name] for name in machines}, probes=self._has_acted)
-        return {name: replace(reader, command_paths=command_paths.get(name, ())) for name, reader in readers.items()}
+        return {
+            name: replace(reader, command_paths=command_paths.get(name, ()), scanner=scanners.get(name))
+            for name, reader in readers.items()
+        }
+
+    def _scanners(self, requests: Mapping[str, Sequence[Request]]) -> dict[str, Scanner]:
+        """Return the last scans, for the machines that have `requests`, or that a step has reached."""
+        routes = defaultdict(list, {name: [each.claim.route for each in own] for name, own in requests.items()})
+        for machine, used in self._routes.items():
+            routes[machine] += used.values()
+            self._choose_contact(machine, machine, next(reversed(used))[0])
+        is_watched = self._watches_controller(requests.get(CONTROLLER, ()))
+        return self.baselines.last_scanners(routes, passing=() if is_watched else [CONTROLLER])
+
+    def _watches_controller(self, requests: Iterable[Request]) -> bool:
+        """Whether the controller is to get a baseline. Most playbooks only pass through it, as to call an API."""
+        watched = self._project.settings.watched_directories
+        contacts = (contact for (scope, _), contact in self._contacts.items() if scope == CONTROLLER)
+        if watched != WATCHED_BY_DEFAULT and any(contact.target == contact.host for contact in contacts):
+            return True
+        directories = tuple(f"{path.rstrip('/')}/" for path in watched)
+        return any(f"{request.entry.key.id.file}/".startswith(directories) for request in requests)
 
     def _choose_contact(self, machine: str, scope: str, host: str) -> None:
         """Read `machine` through the connection with which `host` has worked on `scope`, unless it has one already."""
@@ -364,6 +407,8 @@ class LastReading:
                 update(self._ledger, partial(self._transaction_for, group))
             except AuthorError as error:  # the run itself is complete
                 answers |= dict.fromkeys((state.machine for state in group), DirectCallFailure(str(error)))
+        for machine, phrase in self._record_baselines(states):
+            notes[f"{phrase}. See the setting watched_directories."].append(machine)
         for machine, answer in answers.items():
             if isinstance(answer, DirectCallFailure):
                 notes[
@@ -373,6 +418,15 @@ class LastReading:
                 notes[f"{_NO_DRIFT}: {join_names(names, _MAX_NAMES)}"].append(machine)
         mask = self._project.secrets.mask
         return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
+
+    def _record_baselines(self, states: Sequence[MachineState]) -> Iterator[tuple[str, str]]:
+        """Update the baselines, and yield each machine with what is wrong with its watched directories."""
+        scans = {state.machine: state.scan for state in states if state.scan is not None}
+        yield from ((state.machine, phrase) for state in states for phrase in state.unwatched)
+        try:
+            yield from self.baselines.record(scans)
+        except AuthorError as error:  # the run itself is complete
+            yield from ((machine, f"the baseline was not updated: {error}") for machine in scans)
 
     def command_paths_edit(self, succeeded: Collection[str], *, is_partial: bool) -> Edit:
         """Return the edit that records the paths which make commands of the hosts in `succeeded` unnecessary.
