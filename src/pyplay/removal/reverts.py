@@ -26,7 +26,7 @@ from pyplay.plan.model.steps import WHOLE_TASK
 from pyplay.recording.controller.applied_actions import AppliedActions, is_action
 from pyplay.recording.controller.hosts import resolve_intents
 from pyplay.recording.controller.revisions import runs_by_stack
-from pyplay.recording.worker.protection import check_removals
+from pyplay.recording.worker.protection import RULE, check_removals
 from pyplay.removal.common.batches import Schedule, playbook_rollouts
 from pyplay.removal.common.dispositions import describe
 from pyplay.removal.common.order import Graph
@@ -146,10 +146,11 @@ class Reverts:
                 del newer.added[key]
         for scope in sorted({key.scope for key in newer.added}):
             entries = newer.entries(scope)
+            protected = {key: entry for key, entry in entries.items() if _has_protection_rule(entry)}
             for removal in newer.decide(scope, entries, remover.rule, with_data=self._with_data):
                 if removal.key in managed:
                     yield from self._of_attributes(removal, planned.resources[removal.key])
-                elif removal.changes and any(check_removals([removal], entries, "rollback")):
+                elif removal.changes and any(check_removals([removal], protected, "rollback")):
                     yield replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")
                 else:
                     yield removal
@@ -255,6 +256,10 @@ def _unsure(step: Step) -> Step:
     if step.settled and any(resource.id.kind == "service" for resource in step.managed):
         return replace(step, settled=False, reason="the state of the service during the rollback")
     return step
+
+
+def _has_protection_rule(entry: LedgerEntry) -> bool:
+    return any(RULE in claim.lifecycle for claim in entry.claims)
 
 
 def _is_in(claim: Claim, play: str) -> bool:

@@ -101,6 +101,8 @@ def _intact_part(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> In
         stored = manifest_of(entry, ledger.content)
         manifest = stored or {}
         files = set(manifest).difference(changed_files(manifest, tree.states), unread_paths(manifest, tree.states))
-        if entry.key.kind == "archive" and stored is not None:
-            is_missing = all(tree.states.get(path, "unread") is None for path in manifest.keys() - {entry.key.id.file})
+        unpacked = manifest.keys() - {entry.key.id.file}
+        # A manifest loses the files that an apply has deleted. It also lacks those that could never be read.
+        if entry.key.kind == "archive" and stored is not None and (unpacked or Reading.of(entry).is_altered):
+            is_missing = all(tree.states.get(path, "unread") is None for path in unpacked)
     return Intact(frozenset(attributes), frozenset(files), is_whole=not drifted, is_missing=is_missing)
