@@ -55,7 +55,7 @@ class PackedDiffs(Sequence[Diff]):
     def __getitem__(self, index: Any) -> Any:
         if isinstance(index, slice):
             return PackedDiffs(*self.stored[index])
-        diff: Any = self.stored[index]
+        diff = self.stored[int(index)]
         return {key: "".join(value.chunks) if isinstance(value, ChunkedText) else value for key, value in diff.items()}
 
     def __eq__(self, other: object) -> bool:
