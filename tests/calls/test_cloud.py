@@ -77,7 +77,7 @@ def test_a_resource_is_gone_only_if_it_was_looked_for_where_it_was_made(aws):
     assert instance in aws.pyplay("ledger", "list").out
     aws.pyplay.environ["AWS_REGION"] = "us-east-1"
     aws.ec2.terminate_instances(InstanceIds=[instance])
-    assert "Done: 1 forgotten." in aws.run("destroy")
+    assert "Done: 1 no longer managed." in aws.run("destroy")
 
 
 def rename(aws, vpc, instance):

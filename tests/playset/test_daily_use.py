@@ -67,7 +67,11 @@ def test_a_host_is_handed_over_before_its_old_application_is_destroyed(site):
     assert "region_eu takes over h3 first" in plan
     assert "on_delete" not in plan
     probed = site.run("playset plan")
-    for line in (f"= path {site.root}/out-h3, kept", f"- path {site.root}/out-h3-region_us", "1 to remove, 1 to keep"):
+    for line in (
+        f"= path {site.root}/out-h3, not removed",
+        f"- path {site.root}/out-h3-region_us",
+        "1 to remove, 1 not removed",
+    ):
         assert line in probed
     took_over = f"Took over h3 from region_us, which still has path:{site.root}/out-h3-region_us there."
     assert took_over in site.run("playset sync")

@@ -100,7 +100,7 @@ def test_a_removal_with_the_wrong_key_can_be_finished_with_the_right_one(pyplay:
     pyplay.write({"t/lines": "", "site.yml": json.dumps([{"hosts": "localhost", "gather_facts": 0, "tasks": tasks}])})
     assert pyplay("apply", "site.yml", "--auto-approve", PYPLAY_KEY=KEY).code == 0
     done = pyplay(*command.split(), "--auto-approve", PYPLAY_KEY=KEY.upper())
-    assert (done.code, done.out.count(", kept"), "Use that key" in done.out) == (2, 3, True), done.out
+    assert (done.code, done.out.count(", not removed  ["), "Use that key" in done.out) == (2, 3, True), done.out
     assert "another key" in pyplay("ledger", "show", "*/file", PYPLAY_KEY=KEY.upper()).out
     assert pyplay(*command.split(), "--auto-approve", PYPLAY_KEY=KEY).code == 0
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/*")} == {"lines": ""}
@@ -136,7 +136,7 @@ def test_a_job_at_an_endpoint_is_pending_until_it_is_seen(pyplay: Any) -> None:
     (pyplay.root / "cloud/north-now").rmdir()
     drift = json.loads(pyplay("drift", "--json").out)
     assert drift["totals"] == {"drifted": 1, "not_probed": 0, "unchanged": 2}, drift
-    assert "Done: 2 removed, 1 forgotten." in run("destroy", "site.yml", "--auto-approve")
+    assert "Done: 2 removed, 1 no longer managed." in run("destroy", "site.yml", "--auto-approve")
     assert [path.name for path in pyplay.root.glob("cloud/*")] == ["theirs"]
 
 
@@ -176,9 +176,9 @@ def test_hosts_whose_lines_on_a_delegate_only_may_change_share_a_block(pyplay: A
     task = {"lineinfile": {"path": "pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "localhost"}
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]), "pool": "a\nb\n"})
     shown = pyplay("plan", "site.yml", "-ia,b,c").out
-    assert "a, b:\n    = 1 unchanged resource or task will be rechecked during apply" in shown
-    assert "1 to create, 2 to recheck." in shown
-    assert pyplay("plan", "site.yml", "-ia,b,c", "-v").out.count(", may change") == 2
+    assert "a, b:\n    = the effect of other tasks on 1 unchanged resource or task is known after apply" in shown
+    assert ": 1 to create." in shown
+    assert pyplay("plan", "site.yml", "-ia,b,c", "-v").out.count(", unchanged now") == 2
 
 
 @pytest.mark.long

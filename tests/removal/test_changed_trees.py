@@ -284,7 +284,7 @@ def test_a_release_in_place_keeps_all_its_settings_and_the_earlier_one_is_not_ca
     assert ".tar, restored" not in said
     undone = pyplay(*UNDO)
     assert (undone.code, (pyplay.root / "host/app/main").read_text()) == (2, "old\na=1\nb=1\n"), undone.out
-    assert f"#{releases}.tar, kept" in undone.out
+    assert f"#{releases}.tar, not undone" in undone.out
     assert f"#{releases - 1}.tar" not in undone.out
     assert (drift := pyplay("drift")).code == 0, drift.out
 

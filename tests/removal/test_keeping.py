@@ -107,7 +107,7 @@ TABLE = [
     (
         undo_blockers.rest_of_task,
         {"beside": (TREE, Disposition.KEEP)},
-        "none of this task's changes are undone, because archive /app#2.tar is kept",
+        "none of this task's changes are undone, because archive /app#2.tar is not undone",
         {"beside": (TREE, Disposition.REMOVE)},
     ),
 ]

@@ -50,7 +50,7 @@ def test_later_plans_count_them_until_they_are_removed(pyplay):
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/[a-z]*")} == {"lines": "other\n"}
     assert pyplay("ledger", "list").out == ""
     assert pyplay("undo", "last", "--auto-approve").code == 0
-    assert pyplay("ledger", "list").out.count("observed  localhost:") == 2
+    assert pyplay("ledger", "list").out.count("pre-existing localhost:") == 2
 
 
 def test_they_go_only_when_forced_and_can_be_forgotten(pyplay):
@@ -66,7 +66,7 @@ def test_a_task_takes_them_up_again_and_keeps_an_edit_as_the_original(pyplay):
     left_by_a_prune(pyplay)
     play(pyplay, copy("found"), copy("edited"), DIRECTORY, LINE)
     assert "but no task declares" not in apply(pyplay)
-    assert "(left)" not in pyplay("ledger", "list").out
+    assert "(not removed)" not in pyplay("ledger", "list").out
     pyplay("destroy", "site.yml", "--auto-approve")
     assert (pyplay.root / "t/edited").read_text() == "by hand"
 

@@ -29,11 +29,11 @@ def test_handlers_run_once_after_the_removals_and_missing_ones_are_named(pyplay)
     pyplay(*APPLY)
     write(pyplay, ["a"], [RELOAD], ["Reload"])
     done = pyplay(*APPLY)
-    assert "! handler: Reload  [runs after the removals]" in done.out, done
-    assert ". handler: Tell  [not run" in done.out
+    assert "! handler: Reload  [runs afterwards]" in done.out, done
+    assert "= handler: Tell  [not run" in done.out
     assert "Ran the handler Reload the server on localhost." in done.out
     pyplay(*APPLY)
-    assert ". handler: Reload  [not run" in pyplay("destroy", "site.yml", "--auto-approve").out
+    assert "= handler: Reload  [not run" in pyplay("destroy", "site.yml", "--auto-approve").out
     assert (pyplay.root / "log").read_text() == "a b c\na\n"
 
 

@@ -105,7 +105,7 @@ def test_a_hidden_resource_is_named_by_its_task_and_a_plain_one_by_itself(pyplay
     applied, undone = pyplay(*APPLY).out, pyplay(*UNDO).out
     assert "[Keys, site.yml:5, item 2, on localhost]" in applied
     assert "- path (hidden; see site.yml:5, item 2)  [Keys]" in undone
-    assert f"~ part {pyplay.root}/conf#edit:" in undone
+    assert f"~ line {pyplay.root}/conf#edit:" in undone
     assert not any(word in applied + undone for word in ("(secret-", "alice", "robert"))
 
 
@@ -211,6 +211,6 @@ def test_an_undo_tells_commands_under_no_log_apart_by_their_place(pyplay):
     )
     assert pyplay(*APPLY).code == 0
     said = pyplay(*UNDO).out
-    assert "action shell at site.yml:6, kept" in said
+    assert "action shell at site.yml:6, not undone" in said
     assert "the task 'shell' (site.yml:5), the task 'shell' (site.yml:6)." in said
     assert "canary" not in said

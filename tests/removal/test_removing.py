@@ -37,7 +37,7 @@ def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
     tasks = [copy("renamed") | {"name": "new"}, copy("when", when=False), line | {"loop": ["c"]}]
     assert "cannot be used with --tags" in apply(pyplay, tasks, "--prune", "--tags=a").err
     assert "max_prune is 1" in apply(pyplay, tasks, "--prune", "--max-prune=1").err
-    assert "Pruned: 2 removed, 1 restored, 1 left in place." in apply(pyplay, tasks, "--prune").out
+    assert "Pruned: 2 removed, 1 restored, 1 no longer managed." in apply(pyplay, tasks, "--prune").out
     others = {"adopted": "theirs", "edited": "by hand", "shared": "ours"}
     pruned = others | {"renamed": "ours", "lines": "a\nc\n"}
     assert tree(pyplay) == pruned
@@ -273,7 +273,7 @@ def test_only_a_plan_that_asks_the_host_promises_a_removal(pyplay: CommandLine) 
     listed = pyplay("plan", "site.yml").out
     assert "/made, may be removed" in listed
     assert "Orphans, if you add --prune: 1 may be removed." in listed
-    assert "Orphans: 1 to leave in place." in pyplay("plan", "site.yml", "--prune").out
+    assert "Orphans: 1 not removed." in pyplay("plan", "site.yml", "--prune").out
 
 
 @pytest.mark.long
@@ -296,6 +296,6 @@ def test_published_modules_remove_only_what_they_added(pyplay: CommandLine) -> N
     ]
     assert apply(pyplay, tasks).code == 0
     pyplay.write({f"t/{name}": text.replace("edited = 1", "edited = 2") for name, text in tree(pyplay).items()})
-    assert "Done: 2 removed, 6 left in place." in pyplay("destroy", "site.yml", "--auto-approve").out
+    assert "Done: 2 removed, 6 no longer managed." in pyplay("destroy", "site.yml", "--auto-approve").out
     for text in tree(pyplay).values():
         assert sorted(map(str.strip, text.splitlines())) == ["[s]", "edited = 2", "many = 0", "many = 1", "old = 1"]

@@ -118,13 +118,13 @@ def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site
         {"block": [check], "rescue": [{"debug": {}}]},
     )
     site.run(1)
-    assert "The old resources on localhost are kept" in site.run(2)
+    assert "The old resources on localhost are not removed" in site.run(2)
     said = site.run(3)
     assert not missing(
         said,
-        "+/- path key3",
-        "+/- path all/r3 ",
-        "+/- path all/r3/app",
+        "-/+ path key3 (new one first)",
+        "-/+ path all/r3 (new one first)",
+        "-/+ path all/r3/app (new one first)",
         "inherits create_before_destroy from 'all/rV/app'",
     )
     assert site.log() == ["r1", "r1", "r2", "r1", "r2", "r3"]
@@ -261,7 +261,7 @@ def test_a_third_party_module_replaces_and_keeps_ignored_parts(site: Site) -> No
         queue("first", "{{ 9 - v }}", action_trigger=logs("before_destroy", "going")),
     )
     site.run(1)
-    assert not missing(site.run(2), "-/+ queue first", "+/- queue last")
+    assert not missing(site.run(2), "-/+ queue first  [", "-/+ queue last (new one first)")
     assert json.loads((site.root / "parts").read_text()) == {"size": 8, "labels": {"A": 1, "B": 2}, "groups": [1, 2]}
     assert json.loads((site.root / "declared").read_text()) == {"size": 1, "labels": {"A": 2, "B": 2}, "groups": [2, 2]}
     assert (json.loads((site.root / "all").read_text())["size"], site.log()) == (1, ["going"])
@@ -381,5 +381,5 @@ def test_a_trigger_does_not_move_the_removal_of_a_renamed_resource(site: Site, w
     site.run(1)
     said = site.run(2, (*APPLY, *words))
     assert (site.log(), site.paths()) == ([seen], ["schema", "spool2"]), said
-    assert f"{'+/-' if rules else '-/+'} path spool2" in said
+    assert f"-/+ path spool2{' (new one first)' if rules else ''}  [" in said
     assert "1 to replace" in said

@@ -133,7 +133,7 @@ def test_a_replacement_changes_no_owner_and_reports_the_home(lab: Any, apply, re
     before = owners(lab)
     lab.write("site.yml", SITE + task % ("new", 4001))
     text = apply(["ann"], ["red"])
-    assert ("-/+ user new" if removed_first else "+/- user new") in text
+    assert ("-/+ user new" in text, "(new one first)" in text) == (True, not removed_first)
     assert "user old was removed, and its home directory remains: /home/old, owned by UID 4000" in text
     assert changed_owners(before, owners(lab)) == []
 

@@ -54,7 +54,7 @@ def test_lifecycle_rules_guard_a_release_on_a_real_host(lab: Any) -> None:
     lab.exec("h1", "echo token=abc > /srv/agent.conf")
     assert "self.stdout is 'sick'. The release is not healthy." in apply("version=2 health=sick", 2)
     assert releases() == ["1", "2", "current", "/srv/app/1"]
-    assert "+/- path /srv/app/2" in apply("version=2 health=ok", 0)
+    assert "-/+ path /srv/app/2 (new one first)" in apply("version=2 health=ok", 0)
     assert releases() == ["2", "current", "/srv/app/2"]
     lab.write("site.yml", SITE)
     assert "/srv/db on h1 is protected by prevent_destroy" in apply("version=2 health=ok", 1, "--prune")

@@ -9,10 +9,13 @@ from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.ledger.resources.model import DIGESTS, Attributes
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
 
 ENCRYPTED = "(sealed)"
+_WORDS = {"adopted": "modified", "observed": "pre-existing", "left": "not removed"}  # in text, by the JSON value
 
 
 def attributes_of(entry: LedgerEntry, attributes: Attributes | None) -> dict[str, Any] | None:
@@ -38,6 +41,12 @@ def summary_of(entry: LedgerEntry) -> dict[str, Any]:
         "flags": [name for name, is_set in flags.items() if is_set],
         "stacks": sorted({claim.stack for claim in entry.last_claims}),
     }
+
+
+def in_words(summary: Mapping[str, Any]) -> dict[str, Any]:
+    """Return `summary` with the status and flags that text output uses."""
+    flags = [_WORDS.get(flag, flag) for flag in summary["flags"]]
+    return {**summary, "status": _WORDS.get(summary["status"], summary["status"]), "flags": flags}
 
 
 def details_of(ledger: Ledger, entry: LedgerEntry) -> dict[str, Any]:

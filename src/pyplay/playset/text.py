@@ -25,7 +25,7 @@ _SIGNS = {
     Action.RENAME: "~",
     Action.FORGET: "-",
     Action.DESTROY: "-",
-    Action.CONFLICT: "!",
+    Action.CONFLICT: "x",
 }
 _MEANINGS = {
     Action.FORGET: "forget it, and leave its hosts alone",

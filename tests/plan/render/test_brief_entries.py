@@ -101,7 +101,7 @@ def test_the_edits_of_one_file_make_the_diff_of_them_all(edits, whole):
 def test_an_edit_of_the_same_line_or_after_a_rewrite_keeps_its_entry():
     first, rewrite = edit("A", OLD.replace("20", "a")), change("Copy", new("path", "/f"))
     for steps in [first, edit("B", OLD.replace("20", "b"))], [first, rewrite, edit("B", "b\n" + OLD)]:
-        assert "+ part /f#line:B  [B]" in lines(*steps)
+        assert "+ line /f#line:B  [B]" in lines(*steps)
 
 
 def test_a_shared_condition_and_a_cause_are_said_once():

@@ -1,6 +1,7 @@
 """A plan begins with the order of its hosts, and with what differs from the last apply."""
 
 import json
+from itertools import takewhile
 
 import pytest
 
@@ -49,7 +50,8 @@ class Site:
         return done.out
 
     def changes(self, *words):
-        return [line.removeprefix("  * ") for line in self.plan(*words).splitlines() if line.startswith("  * ")]
+        lines = self.plan(*words).partition("Changed since the last apply:\n")[2].splitlines()
+        return [line.strip() for line in takewhile(lambda line: line.startswith("  "), lines)]
 
     def new_tasks(self, *words):
         groups = json.loads(self.plan("--json", *words))["groups"]
@@ -73,8 +75,8 @@ def test_every_format_has_the_batches_and_their_change(site):
     text = site.plan("-e", "version=2", "-o", "site.plan")
     lines = [
         "Changed since the last apply:",
-        "  * The play 'Web' now runs in batches of 1, then 2 hosts. It last ran on one host at a time.",
-        "  * The play 'Web' now stops if more than 50% of a batch's hosts fail. Previously, it stopped if any host fails.",
+        "  The play 'Web' now runs in batches of 1, then 2 hosts. It last ran on one host at a time.",
+        "  The play 'Web' now stops if more than 50% of a batch's hosts fail. Previously, it stopped if any host fails.",
         "The play 'Web' runs in 2 batches: a; b, c. It stops if more than 50% of a batch's hosts fail.",
     ]
     assert (text.splitlines()[:4], "; up to 2 hosts at once]" in text) == (lines, True)

@@ -119,7 +119,7 @@ def test_a_preview_uses_what_an_outdated_read_has_found(pyplay):
     )
     planned = pyplay("plan", *WORDS)
     previews = re.findall(r"if run now: (\S \w+) \S+/d/([\w.]+)", planned.out)
-    assert previews == [("- path", "a.log"), ("+ part", "old")], planned.out + planned.err
+    assert previews == [("- path", "a.log"), ("+ line", "old")], planned.out + planned.err
     assert "+added" in planned.out
 
 
@@ -180,7 +180,7 @@ def test_a_converged_host_has_nothing_to_do(pyplay):
     )
     planned = pyplay("plan", *WORDS, "--detailed-exitcode")
     assert (planned.code, planned.out.splitlines()[-1]) == (0, "Nothing to do on 1 host: 1 unchanged."), planned.out
-    assert re.findall(r"(?m)^ +(\S) file ", planned.out) == ["*", "*"]
+    assert re.findall(r"(?m)^ +(\S) file .*, rescued or ignored", planned.out) == ["x", "x"]
     assert "fails" not in planned.out
 
     (pyplay.root / "d/old").chmod(0o666)

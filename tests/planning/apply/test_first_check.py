@@ -153,7 +153,7 @@ def test_the_files_of_undecided_tasks_are_compared(pyplay: Any, ledger: str) -> 
     ]
     command = {"shell": f"cd {OWN}; echo ours | tee made old/ours old/a copied", "register": "ran"}
     shown = plan(pyplay, ",".join(hosts), command, {"block": undecided, "when": "ran.stdout == 'ours'"})
-    assert f"{len(undecided) * len(hosts)} undecided; {len(hosts)} actions" in shown
+    assert f"{len(undecided) * len(hosts)} known after apply; {len(hosts)} actions" in shown
     assert "if run, removes a directory with 1 file (4 bytes); cannot be undone" in shown
     assert not (pyplay.root / "looked-up").exists()
     pyplay.write({f"{host}/{name}": "a=hotfix\n" for host, name in edits.items()} | {"same/cache/new": ""})

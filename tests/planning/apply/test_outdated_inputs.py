@@ -252,7 +252,9 @@ def test_a_plan_makes_no_temporary_file(pyplay):
     assert [path.name for path in (pyplay.root / "stage").iterdir()] == ["other"]
 
 
-@pytest.mark.parametrize(("present", "total"), [("release 1.4\n", "1 may change"), ("other 1.4\n", "1 to update")])
+@pytest.mark.parametrize(
+    ("present", "total"), [("release 1.4\n", "1 known after apply"), ("other 1.4\n", "1 to update")]
+)
 def test_a_file_with_unknown_text_is_an_update_only_if_its_known_text_differs(pyplay, present, total):
     version = {"command": "expr 1.4", "register": "version", "changed_when": False}
     note = {"copy": {"dest": TOP + "stored", "content": "release {{ version.stdout }}\n"}}

@@ -14,7 +14,7 @@ from seeds import seeds
 
 NAMED_TASK = re.compile(r"\[(task \d+\.)")
 CHANGED_TASK = re.compile(rf"^TASK {NAMED_TASK.pattern}.*\nchanged:", re.MULTILINE)
-UNCERTAIN_TASK = re.compile(rf"^ +(?:\? |= .*, may change).*{NAMED_TASK.pattern}", re.MULTILINE)
+UNCERTAIN_TASK = re.compile(rf"^ +(?:\? |= .*, unchanged now).*{NAMED_TASK.pattern}", re.MULTILINE)
 
 
 @pytest.mark.parametrize("draw", [project, with_repeats])

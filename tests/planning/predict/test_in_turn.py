@@ -115,5 +115,5 @@ def test_a_third_party_module_may_need_what_an_earlier_task_makes(pyplay):
     pyplay.write({"library/key.py": module, "resources.yml": "pyplay_resources: {key: {kind: path, file: path}}"})
     key = {"key": {"path": "{{ playbook_dir }}/tls/key"}}
     assert "No plan was made" in planned(pyplay, key)
-    assert "1 undecided" in planned(pyplay, file("tls", state="directory"), key)
+    assert "1 known after apply" in planned(pyplay, file("tls", state="directory"), key)
     assert (pyplay("apply", *WORDS, "--auto-approve").code, (pyplay.root / "tls/key").read_text()) == (0, "key")

@@ -85,10 +85,10 @@ def test_what_stays_for_another_stack_is_explained(applied):
 
     assert applied("apply", *HOSTS, "new.yml", "--auto-approve").code == 0
     kept = applied("destroy", *HOSTS, "new.yml", "--check").out
-    assert "4 resources are kept for the stack site.yml. To remove all" in kept
+    assert "4 resources are not removed because of the stack site.yml. To remove all" in kept
     applied.write({"new.yml": PLAYBOOK.replace("[x, y]", "[x]")})
     pruned = applied("plan", *HOSTS, "new.yml", "--prune").out
-    assert "1 resource is kept for the stack site.yml" in pruned
+    assert "1 resource is not removed because of the stack site.yml" in pruned
     assert command in pruned
 
     moved = applied(*command.strip("`").split()[1:])

@@ -93,7 +93,7 @@ def test_a_converged_host_gets_its_doubts_once_and_programs_still_see_all(conver
     planned = converged("plan", *WORDS, "-o", "x.plan")
     assert entries(planned) == CONVERGED
     assert len(planned.out.splitlines()) <= 15
-    assert planned.out.count("8 unchanged resources or tasks will be rechecked afterwards") == 1
+    assert planned.out.count("its effect on 8 unchanged resources or tasks is known after apply") == 1
     assert "Sites" not in converged("show", "x.plan", "--format", "markdown").out
     assert {"= Sites", "? Index", "= Configure"} <= set(entries(converged("show", "x.plan", "-v")))
     document = json.loads(converged("show", "x.plan", "--json").out)
@@ -291,7 +291,7 @@ def test_the_unchanged_files_of_a_changing_tree_are_only_counted(pyplay):
     )
     text = pyplay("plan", *WORDS).out
     assert "d/old" not in text
-    assert re.search(r"1 to create, \d to recheck; 1 action.$", text), text
+    assert text.endswith(": 1 to create; 1 action.\n"), text
 
 
 @pytest.mark.long

@@ -54,7 +54,7 @@ def applied(pyplay):
 
 
 def test_what_is_as_in_the_last_apply_takes_one_line(applied):
-    line = "! 9 actions and 1 undecided task repeated from the last apply; -v lists them"
+    line = "! 9 actions and 1 other task repeated from the last apply; -v lists them"
     text = applied("plan", *WORDS, "-o", "site.plan", "--exit-code")
     assert (text.code, line in text.out, "echo" in text.out, "cannot be undone" in text.out) == (
         2,

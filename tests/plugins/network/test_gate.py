@@ -86,7 +86,7 @@ def test_a_plan_shows_what_only_its_apply_sends(rack, *, connection, network_os,
     with vendor_device(rack, connection, network_os) as device:
         rack.write(f"- {network_os.rpartition('.')[0]}.{task}")
         plan = rack.run("plan", "site.yml", "-o", "site.plan")
-        assert (shown in plan, "undecided" in plan, device.writes) == (True, False, []), plan
+        assert (shown in plan, "known after apply" in plan, device.writes) == (True, False, []), plan
         rack.run("apply", "site.plan")
         assert sent in " ".join(device.writes)
 
@@ -104,7 +104,7 @@ def test_an_edit_that_the_device_has_already_is_no_work(rack):
 def test_a_change_that_an_action_plugin_makes_by_itself_is_undecided(rack):
     with vendor_device(rack, "httpapi", "splunk.es.splunk") as device:
         rack.write("- splunk.es.splunk_data_inputs_monitor: {config: [{name: /var/log}], state: merged}")
-        assert "1 undecided" in rack.run("plan", "site.yml")
+        assert "1 known after apply" in rack.run("plan", "site.yml")
         assert device.writes == []
 
 
@@ -174,7 +174,7 @@ def test_a_port_that_one_task_switches_is_switched_back_by_the_next(rack, first,
     rack.play(f"- cisco.ios.{second}")
     switch.heard.clear()
     rack.write(f"- cisco.ios.{first}\n- cisco.ios.{second}")
-    assert "1 undecided" in rack.run("plan", "site.yml", "-o", "site.plan")
+    assert "1 known after apply" in rack.run("plan", "site.yml", "-o", "site.plan")
     rack.run("apply", "site.plan")
     assert [line for line in switch.heard if line.endswith("shutdown")] == sent
 
@@ -249,7 +249,7 @@ def test_what_depends_on_an_answer_is_undecided_and_runs(rack):
     switch.answers["write memory"] = "job 7"
     rack.pyplay.write({"library/own.py": MODULE % "device.get('write ' + device.get('write memory').split()[1])"})
     rack.write("- own:")
-    assert "further commands are undecided" in rack.run("apply", "site.yml", "--auto-approve")
+    assert "further commands are known after apply" in rack.run("apply", "site.yml", "--auto-approve")
     assert [line for line in switch.heard if line.startswith("write")] == ["write memory", "write 7"]
 
 

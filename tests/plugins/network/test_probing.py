@@ -98,7 +98,7 @@ def test_an_undecided_task_sends_only_the_source_that_was_planned(rack, src, pat
         - {{command: echo, register: said}}
         - {{cisco.ios.ios_config: {{src: "{src}"}}, when: not said.stdout}}
     """)
-    assert "1 undecided" in rack.run("plan", "site.yml", "-o", "site.plan")
+    assert "1 known after apply" in rack.run("plan", "site.yml", "-o", "site.plan")
     rack.pyplay.write({path: f"logging host {now}\n"})
     assert ("`src` has changed since the plan" in rack.run("apply", "site.plan", code=code)) == bool(code)
     assert [line for line in switch.heard if line.startswith("logging")] == sent

@@ -27,7 +27,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.runs import holders_of_running, read_runs
-from pyplay.ledger.shown import details_of, summary_of
+from pyplay.ledger.shown import details_of, in_words, summary_of
 from pyplay.ledger.store import dump
 from pyplay.recording.controller.opening import check_workspace, open_ledger
 from pyplay.recording.edit import editing
@@ -116,8 +116,8 @@ def _print_entries(verb: str, entries: Iterable[LedgerEntry]) -> None:
 def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool) -> None:
     """List resources and the stacks that manage them.
 
-    A resource is `owned` if pyplay created it, `adopted` if it already existed and pyplay changed it, and otherwise
-    `observed`.
+    A resource is `owned` if pyplay created it, `modified` if it already existed and pyplay changed it, and otherwise
+    `pre-existing`. In JSON, the last two are `adopted` and `observed`.
     """
     check_workspace(ledger)
     _explain_if_unused(ledger)
@@ -127,8 +127,9 @@ def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_js
         for entry in editing.matching_intents(ledger, keys, stack)
     ]
     for row in chain(map(summary_of, editing.matching_entries(ledger, keys, stack)), planned):
-        flags = "".join(f" ({flag})" for flag in row["flags"])
-        text = f"{row['status']:<9} {row['key']}{flags}  [{', '.join(row['stacks'])}]  {row.get('label', '')}"
+        worded = in_words(row)
+        flags = "".join(f" ({flag})" for flag in worded["flags"])
+        text = f"{worded['status']:<12} {row['key']}{flags}  [{', '.join(row['stacks'])}]  {row.get('label', '')}"
         _print_row(row, text.rstrip(), as_json=as_json)
 
 
@@ -142,7 +143,7 @@ def show(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool
     flow_style, width = (False, columns - _YAML_OVERRUN) if columns and columns <= _YAML_WIDTH else (None, _YAML_WIDTH)
     for entry in entries:
         details = details_of(ledger, entry)
-        line = json.dumps(shared_options.versioned(details) if as_json else details)
+        line = json.dumps(shared_options.versioned(details) if as_json else in_words(details))
         as_yaml = functools.partial(yaml.safe_dump, sort_keys=False, default_flow_style=flow_style, width=width)
         sys.stdout.write(line + "\n" if as_json else as_yaml([json.loads(line)]))
 

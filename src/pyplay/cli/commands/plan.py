@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 LEDGER = (
     *STACK,
     *WORKSPACE,
-    o.option("--no-refresh", is_flag=True, help="Do not recheck resources that the ledger or plan lists as unchanged."),
+    o.option("--no-refresh", is_flag=True, help="Do not read resources that the ledger or plan lists as unchanged."),
 )
 TARGET = (
     o.option(

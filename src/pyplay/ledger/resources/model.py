@@ -77,6 +77,18 @@ class ResourceId(NamedTuple):
         return _DIGEST_IN_IDENTITY.sub("(hidden)", self.identity) if self.kind in ("part", "at_job") else self.identity
 
 
+def kind_name(kind: str, identity: str) -> str:
+    """Return what the output calls a resource of `kind`. A part of a file is a line or a block."""
+    if kind != "part":
+        return kind
+    return "block" if identity.partition("#")[2].startswith("block:") else "line"
+
+
+def resource_name(kind: str, identity: str) -> str:
+    """Return what the output calls a resource, such as `package nginx`."""
+    return f"{kind_name(kind, identity)} {identity}"
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Resource:
     """What one module call did to one resource, or would do to it.

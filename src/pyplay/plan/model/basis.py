@@ -19,7 +19,7 @@ from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import cause_of, is_put_back
 from pyplay.ledger.prefetch import each_scope
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, kind_name
 from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content
 
@@ -182,7 +182,7 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
                 by = f" (last changed by run {entry.run})" if entry.run else ""
                 yield f"{entry.shown} was updated in the ledger{by}"
             elif entry is None and version:
-                yield f"a {resource.kind} on {scope} is no longer in the ledger"
+                yield f"a {kind_name(*resource)} on {scope} is no longer in the ledger"
         if scope in hosts and versions.digest != _digest(entries, _keys(plan, scope, hosts[scope])):
             yield f"resources on {scope} were updated in the ledger, and --no-refresh would not check them"
 
@@ -202,7 +202,7 @@ def changes_by_others(plan: Plan, ledger: Ledger, run: str, reported: Container[
             if entry is not None and entry.run > run:  # the names of runs sort by time
                 yield f"{entry.shown} was changed by run {entry.run}"
             elif not is_own_write and key.id in changing and _version(entries, key) != changing[key.id]:
-                yield f"a {key.kind} on {scope} was updated in the ledger"
+                yield f"a {kind_name(*key.id)} on {scope} was updated in the ledger"
 
 
 def _version(entries: Mapping[Key, LedgerEntry], key: Key) -> int:

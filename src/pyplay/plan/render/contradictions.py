@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
-from pyplay.ledger.resources.model import DIGESTS, Attributes
+from pyplay.ledger.resources.model import DIGESTS, Attributes, resource_name
 from pyplay.report.failures import NO_LONGER_MATCHES
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import SecretFiles
@@ -73,7 +73,7 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
             differences = ["its local modifications have changed since the plan"]
         else:
             differences = _differences(planned[key], actual[key], settled=settled)
-        lines += [f"{key.kind} {key.without_digest}: {difference}" for difference in differences]
+        lines += [f"{resource_name(key.kind, key.without_digest)}: {difference}" for difference in differences]
     if lines:
         return lines
     if approved.changed:

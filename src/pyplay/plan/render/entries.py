@@ -38,7 +38,7 @@ from pyplay.plan.render.file_edits import joined_edits
 from pyplay.plan.render.folding import folded
 from pyplay.plan.render.lines import INDENT, Kind, Line, detail, diff_lines, remark, title
 from pyplay.plan.render.overview import concurrency_text
-from pyplay.plan.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources
+from pyplay.plan.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources, step_totals
 from pyplay.plan.render.removals_text import removal_lines
 from pyplay.plan.render.resource_text import described, format_loss, format_value
 from pyplay.report.failures import plain_message
@@ -54,16 +54,16 @@ if TYPE_CHECKING:
 SIGNS = {
     "create": ("+", "diff+", "create"),
     "update": ("~", "changed", "update"),
-    "replace": ("-/+", "diff-", "remove, then create"),
-    "create_then_remove": ("+/-", "diff-", "create, then remove"),
+    "replace": ("-/+", "diff-", "replace"),
+    "create_then_remove": ("-/+", "diff-", "replace"),
     "remove": ("-", "diff-", "remove"),
-    "none": ("=", "", "up to date"),
-    "read": ("<=", "skip", "read"),
-    "undecided": ("?", "warn", "undecided"),
-    "contingent": ("?", "warn", "undecided"),
+    "none": ("=", "", "no change"),
+    "read": ("=", "skip", "no change"),
+    "undecided": ("?", "warn", "known after apply"),
+    "contingent": ("?", "warn", "known after apply"),
     "action": ("!", "changed", "runs"),
     "failure": ("x", "error", "fails"),
-    "tolerated": ("*", "warn", "error that is rescued or ignored"),
+    "tolerated": ("x", "warn", "fails"),
 }
 """By kind of step: the sign, its colour, and its description in the legend."""
 
@@ -72,6 +72,7 @@ _CAUSES = {
     "wanted": " (configuration changed)",
     "both": " (reverts drift; configuration changed)",
 }
+_UNCHANGED_NOW = ", unchanged now"
 _EFFECT_REASONS = ("the effect of '{}'", "what '{}' does")  # plans saved by earlier releases have the second form
 _CURRENTLY = "; currently: "  # in a reason, it precedes the error that the task has on the host as it is now
 _MAX_ARGUMENT = 1000  # characters, without -v
@@ -148,7 +149,7 @@ class Paragraphs:
         if standing:
             yield self._standing_title(standing)
         if rechecked:
-            yield self.title("none", _rechecked_text(rechecked, "during apply"))
+            yield self.title("none", _rechecked_text("the effect of other tasks", rechecked))
 
     def _unless_repeated(self, paragraph: list[Line]) -> list[Line]:
         """Return `paragraph`, without its details if the last one with the same title had the same.
@@ -177,12 +178,12 @@ class Paragraphs:
         if (own_reasons & unsettled_reasons) - self._given_reasons:
             yield remark("may affect later tasks, which were planned against the current state")
         if step["rechecked"]:
-            yield remark(_rechecked_text(step["rechecked"], "afterwards"))
+            yield remark(_rechecked_text("its effect", step["rechecked"]))
         self._given_reasons |= own_reasons
 
     def _standing_title(self, steps: Sequence[JsonObject]) -> Line:
         actions = sum(step["verdict"] == "action" or is_expected_handler(step) for step in steps)
-        counts = {"action": actions, "undecided task": len(steps) - actions}
+        counts = {"action": actions, "other task" if actions else "task": len(steps) - actions}
         what = " and ".join(f"{count:,} {noun}{'s' * (count > 1)}" for noun, count in counts.items() if count)
         return self.title("action" if actions else "undecided", f"{what} repeated from the last apply; -v lists them")
 
@@ -200,9 +201,13 @@ class Paragraphs:
         if resources:
             yield from self._resources_lines(resources, step, task_label)
         else:
+            kind = verdict
             if verdict == "none" and not step["settled"]:
-                subject += ", may change"
-            yield self.title(verdict, subject, task_label)._replace(exact=bool(step.get("removes")))
+                kind = _kind_if_unchanged_now(step)
+                subject += _UNCHANGED_NOW
+            elif verdict == "tolerated":
+                subject += ", rescued or ignored"
+            yield self.title(kind, subject, task_label)._replace(exact=bool(step.get("removes")))
             yield from self._argument_lines(step)
             yield from self._undecided_lines(step)
             is_third_party = traits_of(step["module"]).is_third_party
@@ -233,12 +238,17 @@ class Paragraphs:
         """Yield a title for each of `resources`, with the step's arguments after the last one that it names."""
         own, pulled_in = self._without_dependencies(resources)
         named = [resource for resource in own if not resource["implied"]] or own
+        unsettled_kind = _kind_if_unchanged_now(step)
         for resource in own:
             name, lines = described(resource, step, is_brief=self._is_brief)
             name += _CAUSES.get(resource["cause"], "")
-            if not step["settled"] and resource["change"] == "none":
-                name += ", may change"
-            yield self.title(resource["change"], name, task_label)
+            kind = resource["change"]
+            if kind == "none" and not step["settled"]:
+                kind = unsettled_kind
+                name += _UNCHANGED_NOW
+            elif kind == "create_then_remove":
+                name += " (new one first)"
+            yield self.title(kind, name, task_label)
             yield from lines
             if resource is named[-1]:
                 names_packages = self._is_brief and resource["kind"] == "package"
@@ -349,6 +359,16 @@ def _is_listed(step: JsonObject) -> bool:
     return not step["harmless"] or "may_write" in step or (traits.may_stop and step["verdict"] != "contingent")
 
 
+def _kind_if_unchanged_now(step: JsonObject) -> str:
+    """Return the kind of title for what the unsettled `step` does not change now. It agrees with the totals."""
+    return "undecided" if step_totals(step)["undecided"] else "none"
+
+
+def uncounted_steps(steps: Iterable[JsonObject]) -> int:
+    """Return how many of `steps` are listed with `!` or `?`, but are in no total because they never report a change."""
+    return sum(step["harmless"] and step["verdict"] in ("action", "undecided") and _is_listed(step) for step in steps)
+
+
 def _is_only_named(step: JsonObject) -> bool:
     """Whether `step` runs only after a failure, so that its name is enough. A device's commands are always shown."""
     return step["verdict"] == "contingent" and not step.get("on_device")
@@ -408,9 +428,9 @@ def _packed(texts: Iterable[str]) -> list[str]:
     return lines
 
 
-def _rechecked_text(count: int, when: str) -> str:
+def _rechecked_text(effect: str, count: int) -> str:
     nouns = "resource or task" if count == 1 else "resources or tasks"
-    return f"{count:,} unchanged {nouns} will be rechecked {when} (see -v)"
+    return f"{effect} on {count:,} unchanged {nouns} is known after apply (see -v)"
 
 
 def by_shared_condition(steps: Iterable[JsonObject]) -> Iterator[tuple[str, list[JsonObject]]]:

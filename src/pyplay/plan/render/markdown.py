@@ -131,14 +131,14 @@ def _rank(line: str) -> int:
     """Return 0 for a removal or failure, 1 for another title or a line that only a few hosts have, and 2 otherwise."""
     if line.startswith(INDENT):
         return 1 if f"{ARROW}only " in line else 2
-    return 0 if line.lstrip().startswith(("-", "+/-", "x ")) else 1
+    return 0 if line.lstrip().startswith(("-", "x ")) else 1
 
 
 def _sign_first(line: str) -> str:
     """Move a line's sign to the first column, where a `diff` block needs it for its colours."""
     if line.startswith(INDENT):
         return re.sub(r"^( {8})([-+])", r"\2\1", line)
-    return re.sub(r"^( +)([-+~!?=x*./<]{1,3}) ", r"\2\1 ", line)
+    return re.sub(r"^( +)([-+~!?=x/]{1,3}) ", r"\2\1 ", line)
 
 
 def _fence(lines: Sequence[str]) -> str:

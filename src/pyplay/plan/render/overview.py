@@ -3,7 +3,7 @@
 For example:
 
     Changed since the last apply:
-      * 'Join the pool' no longer runs on web1, web2, web3.
+      'Join the pool' no longer runs on web1, web2, web3.
     The play 'Deploy' runs in 3 batches: web1; web2; web3. It stops if any host fails.
 """
 
@@ -82,7 +82,7 @@ def overview_lines(document: JsonObject, output: Output) -> list[str]:
     if len(changes) > _MAX_CHANGES and not output.verbosity:
         changes[_MAX_CHANGES:] = [f"{len(changes) - _MAX_CHANGES} more changes; -v lists them."]
     if changes:
-        lines += ["Changed since the last apply:", *(f"  * {line}" for line in changes)]
+        lines += ["Changed since the last apply:", *(f"  {line}" for line in changes)]
     for play in document.get("rollouts", ()):
         if play["has_work"] and len(play["batches"]) > 1:
             batches = _batches_text(play["batches"], names, is_brief=not output.verbosity)

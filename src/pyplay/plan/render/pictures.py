@@ -20,7 +20,7 @@ from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.model import Key
-from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.resources.model import Change, Resource, resource_name
 from pyplay.plan.model.removals import Disposition
 from pyplay.plan.model.steps import HostPlan, Plan
 from pyplay.scheduler.graph.audit import audit
@@ -221,7 +221,7 @@ def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
     """Return the plan's orphans, grouped by the machine or API endpoint that they belong to."""
     orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
     # such as `package nginx`, or an alias if the resource's name is secret
-    names = {removal.key: f"{removal.key.kind} {removal.entry.label}" for removal in plan.orphans.removals}
+    names = {removal.key: resource_name(removal.key.kind, removal.entry.label) for removal in plan.orphans.removals}
     for removal in plan.orphans.removals:
         is_managed_or_absent = removal.disposition is Disposition.RELEASE  # only a claim is dropped
         if not is_managed_or_absent:

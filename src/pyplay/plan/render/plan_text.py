@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.plan.render.entries import SIGNS, Paragraphs
+from pyplay.plan.render.entries import SIGNS, Paragraphs, uncounted_steps
 from pyplay.plan.render.lines import INDENT
 from pyplay.plan.render.merging import HostLines
 from pyplay.plan.render.overview import overview_lines
@@ -29,9 +29,9 @@ if TYPE_CHECKING:
 
 _TOTALS = {
     "create": "to create", "update": "to update", "replace": "to replace",
-    "remove": "to remove", "may_change": "may change", "undecided": "undecided", "rechecked": "to recheck",
+    "remove": "to remove", "undecided": "known after apply",
 }  # fmt: skip
-_COLUMNS = {name: label for name, label in _TOTALS.items() if name != "rechecked"} | {"actions": "actions"}
+_COLUMNS = _TOTALS | {"actions": "actions"}
 NO_CHANGES = "no changes"
 _PARTLY_REACHED = "not reached in later plays"
 
@@ -76,7 +76,8 @@ class PlanText:
         command = "destroy" if document.get("destroy") else "apply"
         causes = pending_work_lines(document.get("owed", ()))
         causes += cause_lines(self._output, orphans, command, is_probed=orphans["prunes"])
-        return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
+        remarks = (*_irreversible_lines(steps), *_uncounted_lines(document))
+        return [*table, *sections.outlier_lines(), *causes, *remarks, summary(document)]
 
     def _write_legend(self, sections: Sections, document: JsonObject) -> None:
         """Explain the signs that were used, and say which text of files was left out."""
@@ -109,6 +110,13 @@ def _irreversible_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
     tasks = list(dict.fromkeys(step["task"] for step in steps if step.get("irreversible")))
     if tasks:
         yield one_line(f"These tasks cannot be undone: {join_names(tasks)}.")
+
+
+def _uncounted_lines(document: JsonObject) -> Iterator[str]:
+    """Yield a line that explains why the plan lists more tasks than its totals count, if it does."""
+    groups = (group for group in document["groups"] if group["status"] == "planned")
+    if count := sum(uncounted_steps(group["steps"]) * len(group["hosts"]) for group in groups):
+        yield f"The totals omit {pluralize(count, 'task')} that never report{'s' * (count == 1)} a change."
 
 
 def has_planned_hosts(document: JsonObject) -> bool:
@@ -144,14 +152,16 @@ def _totals_line(document: JsonObject) -> str:
         return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{remarks}"
     changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name])
     if not (changes or totals["actions"]):
-        changes = _other_work(document)
+        changes = _other_work(document, has_rechecks=bool(totals["rechecked"]))
     return f"Plan for {planned}: {with_actions(changes, totals['actions'])}.{remarks}"
 
 
-def _other_work(document: JsonObject) -> str:
+def _other_work(document: JsonObject, *, has_rechecks: bool) -> str:
     """Return the work of a plan whose steps have none, or "" if it has no work at all."""
     if plays := document["undecided_plays"]:
-        return pluralize(len(plays), "undecided play")
+        return f"{pluralize(len(plays), 'play')} known after apply"
+    if has_rechecks:
+        return "no changes expected"
     return "only cleanup" if document["has_work"] else ""
 
 

@@ -1,8 +1,8 @@
 """Leave out of a plan's text the steps that are expected to do nothing, and count them under the task that causes them.
 
 Say that a command is followed by 40 files that are right as they are. The command could change any of them, but 40
-lines with "may change" would bury the real changes. The text has one line under the command instead:
-`40 unchanged resources or tasks will be rechecked afterwards`.
+lines with `?` would bury the real changes. The text has one line under the command instead:
+`its effect on 40 unchanged resources or tasks is known after apply`.
 
 The input and the output are steps of the plan's document. Those that are left out have the key `quiet`, and `follows`
 names the earlier task. The summary must agree with the text, so this module also counts the totals anew.
@@ -96,6 +96,7 @@ def _shown_totals_of(step: JsonObject) -> Counter[str]:
         totals = _totals_of({**step, "resources": previewed_resources(step)}, as_signs=True)
         if totals.total() > totals["may_change"]:  # of five packages, only the new one is listed
             totals["rechecked"] = totals.pop("may_change", 0)
+    totals["undecided"] += totals.pop("may_change", 0)  # both are listed with `?`
     return totals
 
 

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 _SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
 _OTHER_KEY = (
-    "Some resources are kept because they were recorded with another key. Use that key (PYPLAY_KEY) to revert them.",
+    "Some resources were recorded with another key. Use that key (PYPLAY_KEY) to revert them.",
     "If the key is lost, run `pyplay ledger adopt-key` and apply again; pyplay can then remove what it created.",
     "To stop managing a resource, run `pyplay ledger forget`.",
 )

@@ -1,7 +1,7 @@
 """Print the removals of `--prune`, `destroy` and `undo` as text. The input comes from `removals_document`.
 
-The user approves from this text. So each removal, such as `- path /etc/motd`, also gives its reason, and a kept
-resource gets the command line that removes it, if there is one. Resources that stay only because they existed before
+The user approves from this text. So each removal, such as `- path /etc/motd`, also gives its reason, and one
+that stays gets the command line that removes it, if there is one. Resources that stay only because they existed before
 the first apply may be most of a host's, so they share one line for each role or task.
 
 `cause_lines` and `pending_work_lines` give the lines that come before a plan's summary.
@@ -14,7 +14,7 @@ import shlex
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.ledger.model import ACTION
+from pyplay.ledger.resources.model import kind_name, resource_name
 from pyplay.plan.render.host_names import HostNames
 from pyplay.plan.render.lines import INDENT, Line, detail, diff_lines, title
 from pyplay.plan.render.merging import HostLines
@@ -40,28 +40,21 @@ class _Style(NamedTuple):
 _STYLES = {  # by `_style_of`
     "remove": _Style("-", "diff-", "", "to remove"),
     "restore": _Style("~", "changed", ", restored", "to restore"),
-    "forget": _Style(".", "skip", ", forgotten", "to forget"),
-    "left": _Style(".", "warn", ", left in place", "to leave in place"),
     "return": _Style("+", "diff+", ", restored", "to restore"),
     "lost": _Style("x", "error", ", cannot be restored", "cannot be restored"),
-    "keep": _Style("=", "", ", kept", "to keep"),
+    "stay": _Style("=", "", ", not removed", "not removed"),
     "fail": _Style("x", "error", ", fails", "failed"),
 }
 _UNPROBED_STYLES = _STYLES | {  # only the host knows whether a removal is safe
     "remove": _Style("-", "diff-", ", may be removed", "may be removed"),
     "restore": _Style("~", "changed", ", may be restored", "may be restored"),
 }
-_MEANINGS = {
-    "restore": "~ restored: reverted to its previous state",
-    "keep": "= kept: not changed, and still managed by pyplay",
-    "left": ". left in place: not changed and no longer managed, but still listed in the ledger",
-    "forget": ". forgotten: not changed, and no longer listed in the ledger",
-}
+_UNDO_STYLES = _STYLES | {"stay": _Style("=", "", ", not undone", "not undone")}
 _UNPROBED_NOTE = "Modified or non-empty orphans are not removed. To check, plan with --prune."
 _HANDLERS = (  # the key under which a removal lists them, their sign, their colour, and a note
-    ("handlers", "!", "changed", "runs after the removals"),
-    ("handlers_pending", ".", "warn", "runs in the next apply"),
-    ("handlers_not_run", ".", "warn", "not run, so the change may not take effect"),
+    ("handlers", "!", "changed", "runs afterwards"),
+    ("handlers_pending", "=", "warn", "runs in the next apply"),
+    ("handlers_not_run", "=", "warn", "not run, so the change may not take effect"),
 )
 _IN_BATCH = "runs in the host's batch"
 _MAX_CAUSES = 10
@@ -80,16 +73,12 @@ def write_removals(
     so the resources that those name are listed only with `-v`.
     """
     texts: list[HostLines] = []
-    used: set[str] = set()
+    styles = _styles_of(document, is_probed=is_probed)
     for group in document["groups"]:
         listed = [each for each in group["removals"] if output.verbosity or not (has_causes and "declared_by" in each)]
         if listed:
-            texts.append(HostLines(group["hosts"], list(removal_lines(output, listed, is_probed=is_probed))))
-        used.update(_style_of(each) for each in listed if each["kind"] != ACTION)
+            texts.append(HostLines(group["hosts"], list(removal_lines(output, listed, styles))))
     Sections(output, document).write(texts, heading=heading)
-    for style, meaning in _MEANINGS.items():
-        if style in used:
-            output.line(meaning)
     if not is_probed and (document["totals"]["remove"] or document["totals"]["restore"]):
         output.line(_UNPROBED_NOTE + "\n")
     for note in document["notes"]:
@@ -103,7 +92,7 @@ def pending_work_lines(pending: Sequence[JsonObject]) -> list[str]:
 
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
-    styles = _STYLES if is_probed else _UNPROBED_STYLES
+    styles = _styles_of(document, is_probed=is_probed)
     counts = {style.label: 0 for style in styles.values()}  # styles with the same label are counted together
     for group in document["groups"]:
         for removal in group["removals"]:
@@ -112,20 +101,26 @@ def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
 
 
 def _name_of(removal: JsonObject) -> str:
-    return f"{removal['kind']} {removal.get('label', removal['id'])}"
+    return resource_name(removal["kind"], removal.get("label", removal["id"]))
+
+
+def _styles_of(document: JsonObject, *, is_probed: bool) -> Mapping[str, _Style]:
+    if document.get("is_undo"):
+        return _UNDO_STYLES
+    return _STYLES if is_probed else _UNPROBED_STYLES
 
 
 def _style_of(removal: JsonObject) -> str:
     """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
     disposition: str = removal["fate"]
-    if removal.get("returns"):  # an undo is to bring the resource back
-        return {"restore": "return", "keep": "lost"}.get(disposition, disposition)
-    return "left" if removal.get("remains") else disposition
+    if removal.get("returns") and disposition in ("restore", "keep"):  # an undo is to restore a removed resource
+        return "return" if disposition == "restore" else "lost"
+    return "stay" if disposition in ("keep", "forget") else disposition
 
 
 def cause_lines(output: Output, document: JsonObject, command: str, *, is_probed: bool = True) -> list[str]:
     """Return what leads the summary of `command`: the removals by cause, what is lost, and what may lock pyplay out."""
-    styles = _STYLES if is_probed else _UNPROBED_STYLES
+    styles = _styles_of(document, is_probed=is_probed)
     hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by their counted removals, and the cause
     for group in document["groups"]:
         by_cause: defaultdict[str, list[JsonObject]] = defaultdict(list)
@@ -181,7 +176,7 @@ def _existing_options(names: set[str]) -> str:
 
 
 def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:
-    """Return a text such as `3 users and 1 group to remove, 1 path to leave in place`."""
+    """Return a text such as `3 users and 1 group to remove, 1 path not removed`."""
     by_label: dict[str, list[JsonObject]] = {style.label: [] for style in styles.values()}
     for removal in removals:
         by_label[styles[_style_of(removal)].label].append(removal)
@@ -190,16 +185,17 @@ def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Styl
 
 def _counted(removals: Sequence[JsonObject]) -> str:
     """Return a text such as `3 users and 1 group`, or `28 resources` if there are many kinds."""
-    counts = Counter(removal["kind"] for removal in removals)
+    counts = Counter(kind_name(removal["kind"], removal["id"]) for removal in removals)
     if len(counts) > _MAX_KINDS:
         counts = Counter(resource=len(removals))
     *others, last = (f"1 {kind}" if count == 1 else f"{count} {kind}s" for kind, count in reversed(counts.items()))
     return f"{', '.join(others)} and {last}" if others else last
 
 
-def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[Line]:
+def removal_lines(
+    output: Output, removals: Sequence[Mapping[str, Any]], styles: Mapping[str, _Style] = _STYLES
+) -> Iterator[Line]:
     """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
-    styles = _STYLES if is_probed else _UNPROBED_STYLES
     implied_counts: Counter[str] = Counter()  # by task
     for removal in removals:
         yield from _action_lines(removal, "before_destroy")

@@ -9,6 +9,7 @@ import json
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.resources.contents import describe_contents
+from pyplay.ledger.resources.model import resource_name
 from pyplay.plan.render.lines import INDENT, Line, detail
 
 if TYPE_CHECKING:
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 def described(resource: JsonObject, step: JsonObject, *, is_brief: bool) -> tuple[str, list[Line]]:
     """Return what follows the sign of `resource`, and the lines below that."""
     endpoint = f"at {resource['endpoint']}" if resource["endpoint"] else ""
-    name = " ".join(filter(None, (resource["kind"], resource["id"], endpoint)))
+    name = " ".join(filter(None, (resource_name(resource["kind"], resource["id"]), endpoint)))
     has_text = bool(step["diff"] or "content" in step.get("arguments", ()))
     attributes = [each for each in resource["attributes"] if each["name"] != "content" or not has_text]
     lines = list(_loss_lines(resource))

@@ -115,7 +115,7 @@ class Probe:
         if self._may_save:
             lines.append("(saves the configuration if it is modified)")
         if dry_run.doubt:
-            lines.append(f"(further commands are undecided: {dry_run.doubt})")
+            lines.append(f"(further commands are known after apply: {dry_run.doubt})")
         return [*lines, _NO_UNDO]
 
 

@@ -36,7 +36,7 @@ from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_
 from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
 from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of, store_manifest
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.resources.model import FILE_CONTENT, resource_name
 from pyplay.ledger.secret_runs import content_claims, with_stack_checked
 from pyplay.ledger.selection import Entries, Selection
 from pyplay.recording.controller.done_commands import command_paths_of, replacing_command_paths
@@ -495,4 +495,4 @@ def _name_of(entry: LedgerEntry) -> str:
     is_in_file = entry.key.kind == "path" or kind_of(entry.key.kind).is_part
     if is_in_file and not entry.is_hidden and entry.key.identity.startswith("/"):
         return entry.key.id.file
-    return f"{entry.key.kind} {entry.label}"
+    return resource_name(entry.key.kind, entry.label)

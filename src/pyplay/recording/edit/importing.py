@@ -88,7 +88,7 @@ def skipped_note(plan: Plan) -> str:
     undecided = sum(
         step.verdict is Verdict.UNDECIDED and step.counts_as_work for host in planned.values() for step in host.steps
     )
-    counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "undecided task": undecided}
+    counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "unpredictable task": undecided}
     listed = ", ".join(pluralize(count, noun) for noun, count in counts.items() if count)
     return f" Skipped: {listed}; run `pyplay plan` to see why." if listed else ""
 

@@ -16,7 +16,7 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.resources.model import Change, Resource, resource_name
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.removals import Disposition, Removal
@@ -83,8 +83,7 @@ class Protections:
         for protected in islice(chain(itself, inside), _MAX_SHOWN):
             shown, place = self._rules[protected]
             message = (
-                f"{shown.kind} {shown.identity} on {shown.scope} is protected by {RULE} (set at {place}), but "
-                f"{attempt} it"
+                f"{resource_name(*shown.id)} on {shown.scope} is protected by {RULE} (set at {place}), but {attempt} it"
             )
             hint = (
                 f"to allow this, set `lifecycle: {{{RULE}: false}}` on the resource's task, and apply that first; "

@@ -23,6 +23,7 @@ from pyplay.calls.protocol import IDS
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS
+from pyplay.ledger.resources.model import resource_name
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.plan.model.removals import Disposition, Removal
 from pyplay.removal.common.needs import is_ssh_server, needs_of
@@ -161,7 +162,7 @@ def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
 
 def describe(entry: LedgerEntry) -> str:
     """Return a resource's name for messages, such as `package nginx`."""
-    return f"{entry.key.kind} {entry.label}"
+    return resource_name(entry.key.kind, entry.label)
 
 
 def waiting_for(cause: Removal) -> str:

@@ -141,7 +141,7 @@ def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Remova
         sources = [result.get(source) for claim in removal.claims for source in claim.along]
         sources_stay = all(source is not None and source.disposition is Disposition.FORGET for source in sources)
         if removal.changes and only_came_along and sources_stay:
-            left = left_in_place(removal, "created along with another resource that is kept")
+            left = left_in_place(removal, "created along with another resource that is not removed")
             result[name] = replace(left, remains=any(source and source.remains for source in sources))
     return list(result.values())
 

@@ -149,7 +149,8 @@ def left_note(count: int) -> tuple[str, ...]:
     if not count:
         return ()
     subject, pronoun = ("1 resource remains", "it") if count == 1 else (f"{count} resources remain", "them")
-    return (f"{subject} on the hosts, but no task declares {pronoun}. `pyplay ledger list` marks {pronoun} as (left).",)
+    advice = f"`pyplay ledger list` marks {pronoun} as (not removed)."
+    return (f"{subject} on the hosts, but no task declares {pronoun}. {advice}",)
 
 
 def with_commands(orphans: Orphans, request: RunRequest, stack: str) -> Orphans:

@@ -28,9 +28,9 @@ def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence
     """Yield the notes for the `removals` of `stack`."""
     kept_by_stack = Counter(name for removal in removals for name in _stacks_that_keep(removal, stack))
     for other, count in sorted(kept_by_stack.items()):
-        resources_stay = "1 resource is kept" if count == 1 else f"{count} resources are kept"
+        subject = "1 resource is" if count == 1 else f"{count} resources are"
         yield (
-            f"{resources_stay} for the stack {other}. "
+            f"{subject} not removed because of the stack {other}. "
             f"To remove all of that stack's resources, run `pyplay destroy --stack {shlex.quote(other)}`."
         )
     for other in _without_playbook(project, ledger, stack):

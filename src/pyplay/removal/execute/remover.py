@@ -60,13 +60,11 @@ if TYPE_CHECKING:
 FAILED = 2
 """The exit code for a failed removal. It is the same as for a failed task."""
 
-_VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "forgotten"}
-_LEFT, _PARTLY, NOTHING = "left in place", "partly undone", "nothing"
+_VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "no longer managed"}
+_PARTLY, NOTHING = "partly undone", "nothing"
 
 
 def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
-    if removal.disposition is Disposition.FORGET and removal.remains:
-        return _LEFT
     has_gone_by_itself = outcome.status is Status.GONE and removal.disposition is Disposition.REMOVE
     return _VERBS.get(Disposition.FORGET if has_gone_by_itself else removal.disposition, "")
 
@@ -410,7 +408,7 @@ class Remover:
     @property
     def totals(self) -> str:
         """What has been done, such as `2 removed`."""
-        verbs = (*_VERBS.values(), _LEFT, _PARTLY)
+        verbs = (*_VERBS.values(), _PARTLY)
         return ", ".join(f"{self._counts[verb]} {verb}" for verb in verbs if self._counts[verb]) or NOTHING
 
     def has_completed(self, removal: Removal) -> bool:

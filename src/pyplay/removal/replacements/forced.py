@@ -126,7 +126,7 @@ class ForcedReplacements:
         name = describe(removal.entry)
         key = removal.key
         if removal.disposition is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
-            return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
+            return f"{name} is not removed: {removal.reason or 'pyplay did not create it'}"
         option = kind_of(key.kind).number_option  # such as `uid`
         if option and (self._steps[number].arguments or {}).get(option) is None:
             return f"without `{option}`, {name} could get a different ID and lose ownership of its files"

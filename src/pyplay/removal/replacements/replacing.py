@@ -199,7 +199,7 @@ def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal]
 
 
 def _explain_kept(removal: Removal) -> str:
-    return f"{describe(removal.entry)} is kept: {removal.reason}"
+    return f"{describe(removal.entry)} is not removed: {removal.reason}"
 
 
 def _check_replacement(

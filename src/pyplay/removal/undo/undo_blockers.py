@@ -231,7 +231,7 @@ def rest_of_task(removal: Removal, undo: Undo) -> str | None:
     if not removal.changes or removal.returns or removal.gone:
         return None
     if staying := undo.staying_by_task.get(_task_of(removal)):
-        return f"none of this task's changes are undone, because {describe(staying.entry)} is kept"
+        return f"none of this task's changes are undone, because {describe(staying.entry)} is not undone"
     return None
 
 

@@ -10,6 +10,7 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING
 
 from pyplay.base.wrapping import terminal_columns
+from pyplay.ledger.resources.model import resource_name
 from pyplay.report.failures import plain_message
 from pyplay.report.shown import join_names
 from pyplay.run.history.schema import COUNTS
@@ -132,7 +133,7 @@ def _change_lines(run: Document) -> Iterator[str]:
 
 def _resource(resource: Document, result: Document) -> str:
     where = "" if resource["host"] == result["host"] else f" on {resource['host']}"
-    return f"{resource['kind']} {resource['name']}{where}"
+    return resource_name(resource["kind"], resource["name"]) + where
 
 
 def _slow_row(task: Document) -> tuple[str, ...]:
@@ -186,7 +187,7 @@ def change_lines(changes: Sequence[Document], width: int | None = None) -> Itera
             change["user"],
             change["run"],
             (change["revision"] or "")[:8] or "-",
-            f"{change['kind']} {change['name']}" if change["name"] else f"({change['action'] or 'unknown'})",
+            resource_name(change["kind"], change["name"]) if change["name"] else f"({change['action'] or 'unknown'})",
             change["task"] + ("" if change["status"] == "changed" else f" ({change['status']})"),
         )
         for change in changes

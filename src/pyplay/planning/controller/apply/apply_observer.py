@@ -25,7 +25,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
-from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.ledger.resources.model import Change, ResourceId, kind_name
 from pyplay.plan.model.approvals import Approvals
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.reports import key_of, task_place
@@ -541,7 +541,7 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
         comes_along = resource.implied and (resource.id.identity in parents or resource.id.identity.startswith(trees))
         if resource.id not in shown and not may_have_new_id and not comes_along:
             identity = HIDDEN if done.private else resource.id.without_digest
-            yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
+            yield f"{_SIGNS.get(resource.change, '~')} {kind_name(*resource.id)} {identity}"
     if not changed and not shown and not any(map(_is_announced, planned)):
         yield f"! {short_name(done.action)}"  # an action without resources, such as a command
 
@@ -557,11 +557,11 @@ def _unlisted(done: Transfer, planned: Transfer | None, *, is_private: bool) -> 
 def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:
     """Return the resources for which the planned `steps` show a change, whether certain or only expected.
 
-    `removed` are those that the apply has removed. If the plan showed one as staying, "may change" does not cover that.
+    `removed` are those that the apply has removed. If the plan showed one as staying, its `?` does not cover that.
     """
     shown: set[ResourceId] = set()
     for step in steps:
-        if step.verdict is Verdict.NONE and not step.settled:  # it is listed with "may change"
+        if step.verdict is Verdict.NONE and not step.settled:  # it is listed with `?`
             shown.update(each.id for each in step.resources if each.after is None or each.id not in removed)
         shown.update(resource.id for resource in step.outlook.preview if resource.changes)
         shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)

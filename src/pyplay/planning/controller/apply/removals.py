@@ -124,9 +124,8 @@ def _remove_old_resources(remover: Remover, observer: ApplyObserver, recording: 
             else:
                 due_removals += replacement.removals
     if kept_hosts:
-        remover.print_line(
-            f"The old resources on {', '.join(sorted(kept_hosts))} are kept until an apply finishes without failures."
-        )
+        hosts = ", ".join(sorted(kept_hosts))
+        remover.print_line(f"The old resources on {hosts} are not removed until an apply finishes without failures.")
         name_suspects(remover, kept_removals, replacing.failed_hosts, run)
     removed = (removal for each in replacing.started.values() if each.removes_first for removal in each.removals)
     if any(removal.changes and removal.loss for removal in (*removed, *due_removals)):

@@ -328,7 +328,7 @@ class OtherStacks:
             for stack, content in contents.items():
                 if content == our_content:
                     continue
-                what = "a file" if entry.key.kind == "path" else "a part of a file"
+                what = "a file" if entry.key.kind == "path" else "a line or block of a file"
                 message = f"'{step.name}' overwrites {what} that {stack} writes with different content"
                 hint = "the playbooks overwrite each other's changes; manage the file in only one of them"
                 self._warn("file-of-two-stacks", message, hint)
@@ -397,5 +397,5 @@ def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnos
     replaced = {key_of(host, step, resource) for host, step, _ in plan.replacements for resource in step.managed}
     unmet = [address for address in keys if keys[address].isdisjoint(replaced)]
     for address in unmet:
-        hint = "the resource no longer exists, or its task is skipped, undecided or not selected"
+        hint = "the resource no longer exists, or its task is skipped, not selected, or known only after apply"
         yield Diagnostic("not-replaced", f"--replace '{address}' has no effect", help=hint, severity=Severity.WARNING)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
-from pyplay.ledger.resources.model import FILE_CONTENT, Change
+from pyplay.ledger.resources.model import FILE_CONTENT, Change, resource_name
 from pyplay.plan.model.steps import Verdict
 from pyplay.plan.render.contradictions import added_lines, state_differences
 
@@ -61,7 +61,8 @@ class Observation(NamedTuple):
             lines = state_differences(old, new, self.resource.secret)
             if not lines and exact and old != new:
                 lines = ["changed since the plan"]
-        return [f"{self.resource.id.kind} {self.resource.id.without_digest}: {line}" for line in lines]
+        name = resource_name(self.resource.id.kind, self.resource.id.without_digest)
+        return [f"{name}: {line}" for line in lines]
 
     def is_done_in(self, now: Mapping[str, Any] | None) -> bool:
         """Whether the planned change has been made already, according to the attributes `now`."""

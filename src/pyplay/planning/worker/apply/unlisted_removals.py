@@ -14,7 +14,7 @@ from pyplay.base.blocking import refuse_ahead
 from pyplay.calls.examine import Terms, examine
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, kind_name, resource_name
 from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.values import differences, is_known, to_stored
 from pyplay.recording.worker.claiming import may_destroy, may_manage
@@ -65,7 +65,7 @@ class RemovalCheck:
             return "the task may remove something that the plan did not list"
         for resource in filter(destruction_of, probe.resources):
             if _key(recorder, resource) not in self._listed_for(item.host) and not self._is_new(recorder, resource):
-                name = f"a {resource.id.kind}" if hides_values else " ".join(resource.id)
+                name = f"a {kind_name(*resource.id)}" if hides_values else resource_name(*resource.id)
                 return f"the task would {destruction_of(resource)} {name}, which the plan did not list"
         return ""
 

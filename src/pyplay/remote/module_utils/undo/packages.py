@@ -237,7 +237,7 @@ class Dpkg:
         """Return why a package's configuration must be kept, or None if it can be purged."""
         name = self.names[item["id"]]
         if item["kept"].get("configured"):
-            return "its configuration is kept, because it predates the installation"
+            return "its configuration is not removed, because it predates the installation"
         if item["with_data"]:
             return None
         for path, digest in re.findall(
@@ -245,10 +245,10 @@ class Dpkg:
         ):
             data = self.context.texts.get(path)
             if os.path.isfile(path) and digest != (files.md5_or_none(path) if data is None else files.md5_of(data)):
-                return "its configuration is kept: %s was edited (%s)" % (path, _HOW_TO_PURGE)
+                return "its configuration is not removed: %s was edited (%s)" % (path, _HOW_TO_PURGE)
         script = self.context.module.run_command(["dpkg-query", "--control-show", name, "postrm"])[1]
         if "purge" in _GENERATED.sub("", script):
-            return "its configuration is kept: a purge may delete data (%s)" % _HOW_TO_PURGE
+            return "its configuration is not removed: a purge may delete data (%s)" % _HOW_TO_PURGE
         return None
 
 
