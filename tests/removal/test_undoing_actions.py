@@ -38,6 +38,7 @@ def test_a_command_that_reports_no_change_is_only_mentioned(pyplay):
     tasks = [{"copy": {"dest": "{{ at }}/new", "content": "a"}}]
     tasks += [{"name": "Test", "command": "sh {{ at }}/keep", "changed_when": False}]
     tasks += [{"name": "Read", "command": "cat {{ at }}/new", "changed_when": False}]
+    tasks += [{"name": "Version", "command": "bash --version", "changed_when": False}]
     write_play(pyplay, tasks)
     assert pyplay(*APPLY).code == 0
     undone = pyplay(*UNDO)
@@ -62,7 +63,7 @@ def test_an_undo_names_the_command_that_was_cut_off(pyplay, how):
         assert wait_until((pyplay.root / "host/begun").exists)
         os.killpg(apply.pid, how)
     (pyplay.root / "host/begun").unlink()
-    assert pyplay(*UNDO).out.count("These tasks may have started, and are not undone: Migrate.") == 2
+    assert pyplay(*UNDO).out.count("which of these tasks ran. None is undone: Migrate.") == 2
 
 
 def test_a_plan_lists_the_handler_that_an_undo_has_left_pending(pyplay):

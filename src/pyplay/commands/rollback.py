@@ -128,7 +128,7 @@ def _target(ledger: Ledger, settings: Settings, own: RunRequest, name: str | Non
     """Return the apply that `name` selects, or by default the last good one of the stack that was last applied."""
     stacks = [runs for stack, runs in runs_by_stack(ledger).items() if own.stack in (None, stack)]
     if name:
-        found = [Target(run, runs) for runs in stacks for run in runs if run.name.startswith(name)]
+        found = [Target(run, runs) for runs in stacks for run in runs if run.has_name(name)]
         if len(found) != 1:
             message = f"the ledger has {'several applies' if found else 'no apply'} '{name}'"
             raise OptionsError.of("unknown-run", message, help=_LIST_HINT)

@@ -49,4 +49,7 @@ def undo(
         if code is None:
             code = carry_out_undo(undoing)
         idle_code = undoing.report_if_idle()
-        return end_command(history, code or idle_code)
+        code = code or idle_code
+        if request.check and not undoing.remover.unreachable:  # the preview has succeeded, whatever it predicts
+            return history.ended(code, "ok")
+        return end_command(history, code)

@@ -85,6 +85,10 @@ class RunRecord:
     succeeded: bool = False
     rolls_back_to: str = ""
 
+    def has_name(self, name: str) -> bool:
+        """Whether `name` is the start or the end of the run's name, as for `pyplay runs show`."""
+        return self.name.startswith(name) or self.name.endswith(name)
+
     @property
     def reverts(self) -> bool:
         """Whether it is a prune, a destroy or an undo."""

@@ -118,6 +118,8 @@ def confirm(
         console.output.line(line)
     has_only_unknown_hosts = remover.unknown_hosts and not removals
     idle = "not possible, because the hosts are not in the inventory" if has_only_unknown_hosts else "nothing to do"
+    if removals:  # those that the preview does not list
+        idle = "only the ledger to update"
     totals = totals_text(document) or (f"only {other_work} to run" if other_work else idle)
     if refusal:
         console.output.line(refusal)

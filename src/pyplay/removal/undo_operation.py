@@ -245,7 +245,8 @@ class Undoing:
         if names := [name for name in self._run.open_actions if name not in recorded]:
             is_running = holders_of_running(self.remover.ledger, [self._run])
             state = "is still running" if is_running else "was interrupted"
-            yield f"The run {state}. These tasks may have started, and are not undone: {join_names(names, 20)}."
+            tasks = join_names(names, 20)
+            yield f"The run {state}, and has not recorded which of these tasks ran. None is undone: {tasks}."
 
     def _notes(self, *, ask: bool) -> Iterator[str]:
         yield from self.remover.notes()
@@ -300,7 +301,10 @@ class Undoing:
                 refusal = f"Nothing was undone. Correct the playbook, pass missing variables with -e, or omit {option}."
         notes = (*self._notes(ask=ask), *problems)
         orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
-        return confirm(self.remover, orphans, "undo", ask=ask, other_work=self._other_work, refusal=refusal)
+        has_work = bool(self._playbooks) or not all(map(_is_left, self._shown))
+        return confirm(
+            self.remover, orphans, "undo", ask=ask and has_work, other_work=self._other_work, refusal=refusal
+        )
 
     def report_if_idle(self) -> int:
         """If the undo has nothing that it can revert, say so and name another run. Return the exit code for that.

@@ -27,7 +27,10 @@ if TYPE_CHECKING:
 HAD_SECRET = "_had_secret"  # noqa: S105  # a key
 """The key with which a plan marks the diff of such a file, for its apply."""
 
-HOW_TO_REVEAL = "Old text of files with secrets is hidden. To see it on your own terminal, set PYPLAY_DIFF_REVEAL=1."
+HOW_TO_REVEAL = (
+    "Some file content is hidden, because a task with a secret, `no_log` or `diff: false` may have written it. "
+    "To see it on your own terminal, set PYPLAY_DIFF_REVEAL=1."
+)
 
 _KEY_HEADER = re.compile(r"BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?")
 _BASE64 = re.compile(r"[A-Za-z0-9+/]{32}")

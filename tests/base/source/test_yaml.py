@@ -118,6 +118,7 @@ BROKEN = [
     ("- hosts: x\n  tasks:\n    - name: c\n     debug:\n        msg: hi\n", "bad-indent", 4, 6),
     ("a: 1\n  b: 2\n", "bad-indent", 2, 3),
     ("a: @x\n", "bad-character", 1, 4),
+    ("```yaml\na: 1\n```\n", "bad-character", 1, 1),
     ("a: 1\n- b\n", "mapping-in-list", 1, 1),
     ("- a\nb: 1\n", "mapping-in-list", 2, 1),
     ("a: !foo x\n", "unknown-tag", 1, 4),

@@ -47,6 +47,12 @@ def test_hosts_are_named_by_group_or_range(hosts, name):
     assert HostNames({"host_groups": {"all": WEB, "web": WEB}}, Output(print, print)).of(hosts) == name
 
 
+def test_a_merged_diff_has_its_removed_lines_before_its_added_ones():
+    diffs = {"a": ("+one", "+two"), "b": ("+one", "+two"), "c": ("-old", "-older", "+three")}
+    lines = printed(lambda host: entry(*diffs[host]), hosts=list(diffs))
+    assert [line.split()[0] for line in lines[2:]] == ["-old", "-older", "+one", "+three", "+two"]
+
+
 def test_own_names_are_no_difference_but_an_odd_value_is():
     def lines_of(host):
         return entry(" primary web001", f"+listen {host}:{99 if host == 'web007' else 81}", subject=f"path /{host}")

@@ -371,6 +371,13 @@ def _spaces(number: int) -> str:
     return "1 space" if number == 1 else f"{number} spaces"
 
 
+def _check_fence(place: _ErrorContext) -> Diagnostic | None:
+    if "cannot start any token" not in place.problem or not re.fullmatch(r"```\w*", place.line.strip()):
+        return None
+    hint = "remove this line, and the fence at the other end of the pasted text"
+    return place.diagnostic("bad-character", "a Markdown code fence is not YAML", hint=hint)
+
+
 def _check_first_character(place: _ErrorContext) -> Diagnostic | None:
     if "cannot start any token" not in place.problem:
         return None
@@ -465,7 +472,12 @@ def _check_depth(place: _ErrorContext) -> Diagnostic | None:
     )
 
 
-_CERTAIN_CHECKS: tuple[Callable[[_ErrorContext], Diagnostic | None], ...] = (_check_depth, _check_escape, _check_tag)
+_CERTAIN_CHECKS: tuple[Callable[[_ErrorContext], Diagnostic | None], ...] = (
+    _check_depth,
+    _check_escape,
+    _check_tag,
+    _check_fence,
+)
 """The checks that the parser's message alone decides. They run before any edit is tried."""
 _CHECKS: tuple[Callable[[_ErrorContext], Diagnostic | None], ...] = (
     _check_tab,

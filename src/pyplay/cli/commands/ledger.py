@@ -58,6 +58,7 @@ def command() -> None:
 
     The ledger records the resources that were applied. These commands change no host. A stack is the set of resources
     that one playbook manages. A KEY is SCOPE:KIND:IDENTITY, such as web1:path:/etc/motd; * matches any text.
+    An absolute path alone selects that path on all hosts.
     """
 
 

@@ -27,7 +27,7 @@ _OPTIONS = (
 def command(*, run: str | None, **params: Any) -> int:
     """Apply an earlier revision again, and revert what newer ones added.
 
-    RUN is the id of the apply to return to, or a prefix of it. The default is the last revision that succeeded before
+    RUN is the id of the apply to return to, or its start or end. The default is the last revision that succeeded before
     the current one. Its files and options come from the ledger, so the checkout is neither needed nor changed.
     """
     from pyplay.commands.rollback import rollback  # noqa: PLC0415  # --help needs none of it

@@ -31,7 +31,7 @@ from pyplay.cli.tools.ledger_options import REVERT_OPTIONS
 def command(**params: Any) -> int:
     """Revert the changes of one recorded run.
 
-    RUN is the run id that apply printed, a prefix of that id, or `last` for the newest run. Resources that the run
+    RUN is the run id that apply printed, its start or end, or `last` for the newest run. Resources that the run
     pruned or destroyed are restored. Handlers are read from PLAYBOOK, which defaults to the playbook of the run's
     stack.
     """

@@ -56,6 +56,7 @@ _READING_ARGUMENTS = {
     "uniq": r"( -[cdu])?",
 }
 """The programs that can also write or wait, each with a pattern for the arguments with which it does neither."""
+_VERSION_COMMAND = re.compile(r"[\w./-]+ --version")
 _DIRECTORIES = ("", "/bin", "/usr/bin")
 _OPTIONS = frozenset({"_raw_params", "cmd", "argv", "chdir", "strip_empty_ends"})
 _SHELLS = (None, "/bin/sh", "/bin/bash", "/usr/bin/bash")
@@ -114,7 +115,15 @@ def is_reading_command_task(task: Task, settings: Settings) -> bool:
 def leaves_nothing(task: Task, args: ModuleOptions, settings: Settings) -> bool:
     """Whether there is evidence that `task` leaves nothing behind but temporary files."""
     is_reader = unknown_in(args) is None and only_reads(traits_of(task.resolved_action).name, args)
+    is_reader = is_reader or _prints_version(task, args)
     return is_reader or traits.is_read(task) or traits.is_temporary(task, args) or is_declared(task, settings)
+
+
+def _prints_version(task: Task, args: ModuleOptions) -> bool:
+    """Whether `task` has `changed_when: false`, and runs `PROGRAM --version`. A plan still does not run it."""
+    line = args.get("_raw_params") or args.get("cmd")
+    is_command = traits_of(task.resolved_action).name in ("command", "shell") and traits.never_changed(task)
+    return is_command and isinstance(line, str) and _VERSION_COMMAND.fullmatch(line.strip()) is not None
 
 
 def suggested_declaration(task: Task) -> str:

@@ -14,11 +14,13 @@ import re
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
-from pyplay.plan.render.lines import Kind, Line
+from pyplay.plan.render.lines import INDENT, Kind, Line
 from pyplay.report.unified import line_changes
 
 if TYPE_CHECKING:
     from collections.abc import Hashable, Iterable, Iterator, Sequence
+
+    from pyplay.report.unified import Change
 
 HOST, SHORT_HOST = "‹host›", "‹short host›"  # noqa: RUF001  # files are unlikely to have these brackets
 MAX_SPELLED_OUT = 5
@@ -61,13 +63,30 @@ class MergedParagraph:
             return False
         self.hosts += variant.hosts
         # The variant has its lines `own_start:own_end` where `_base` has `start:end`.
-        for _, start, end, own_start, own_end in changes:
+        for start, end, own_start, own_end in self._aligned_by_sign(changes, variant.lines):
             for number, line in enumerate(variant.lines[own_start:own_end], start):
                 is_inserted = number >= end  # the variant has more lines here than `_base`
                 position = (end - 1, number - end + 1) if is_inserted else (number, 0)
                 row = self._rows.setdefault(position, {})
                 row.setdefault(line, []).extend(variant.hosts)
         return True
+
+    def _aligned_by_sign(self, changes: Iterable[Change], lines: Sequence[Line]) -> Iterator[tuple[int, int, int, int]]:
+        """Split `changes` further, so that a diff's removed lines stay together, before its added lines."""
+        for kind, start, end, own_start, own_end in changes:
+            if kind != "replace":
+                yield start, end, own_start, own_end
+                continue
+            signs = [_sign_of(text) for text in self._base[start:end]]
+            own_signs = [_sign_of(line.text) for line in lines[own_start:own_end]]
+            for _, first, last, own_first, own_last in line_changes(signs, own_signs):
+                yield start + first, start + last, own_start + own_first, own_start + own_last
+
+
+def _sign_of(text: str) -> str:
+    """Return the `-` or `+` with which a line of a diff starts, or ""."""
+    sign = text.removeprefix(INDENT)[:1]
+    return sign if sign in ("-", "+") else ""
 
 
 def merged(texts: Sequence[HostLines], *, abridges_names: bool) -> Iterator[MergedParagraph]:

@@ -100,6 +100,10 @@ class Recording:
         ):
             yield combined
 
+    def maybe_drained(self) -> list[str]:
+        """Return the hosts that the run has left in the middle of a rolling play."""
+        return self._rollouts.maybe_drained if self._rollouts else []
+
     def rollouts(self) -> list[Rollout]:
         """Return the rollouts of the run's plays so far, followed by the latest ones of the stack's other plays."""
         own = self._rollouts.rollouts if self._rollouts else {}

@@ -42,6 +42,7 @@ class RolloutRecorder(ForwardingObserver):
         self._mask = mask
         self.rollouts: dict[str, Rollout] = {}  # by play
         self._unfinished: dict[str, list[str]] = {}  # by play
+        self._draining: set[str] = set()  # the rolling plays with `post_tasks`
         self._current: Rollout | None = None  # None until the current play has had a batch
         self._started: set[str] = set()  # the hosts that have run a task of the current play, besides gathering facts
 
@@ -52,6 +53,11 @@ class RolloutRecorder(ForwardingObserver):
         unfinished = {self._mask(play): hosts for play, hosts in self._unfinished.items() if hosts}
         return {"rollouts": rollouts, "unfinished": unfinished or None}
 
+    @property
+    def maybe_drained(self) -> list[str]:
+        """The hosts that have started a rolling play with `post_tasks`, and have not finished it."""
+        return sorted({host for play in self._draining for host in self._unfinished[play]})
+
     def batch_made(self, batch: object) -> None:
         """Record the play's rollout. The hosts of `batch` count as unfinished until their batch has ended."""
         self._batch = cast("Batch", batch)
@@ -61,6 +67,8 @@ class RolloutRecorder(ForwardingObserver):
         self._unfinished[rollout.play] = sorted(failed.union(self._batch.hosts))
         if rollout.is_rolling:
             self._write()
+            if self._batch.play.post_tasks:
+                self._draining.add(rollout.play)
         super().batch_made(batch)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:

@@ -60,10 +60,16 @@ def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None 
 
 
 def as_stored(ledger: Ledger, pattern: str) -> str:
-    """Return `pattern` with digests for the loop items that it names, if the ledger hides those."""
-    has_address = "data:" in pattern  # only the key of a `data` resource has one
-    forms = spellings(pattern, ledger.codec.item_digest) if has_address else [pattern]
-    if len(forms) == 1:
+    """Return `pattern` in the form of the ledger's keys.
+
+    An absolute path stands for that path on any host, or else for its lines and blocks. Loop items become digests, if
+    the ledger hides them.
+    """
+    if pattern.startswith("/"):
+        forms = [pattern, f"*:path:{pattern}", f"*:part:{pattern}", f"*:part:{pattern}#*"]
+    elif "data:" in pattern:  # only the key of a `data` resource has an address
+        forms = spellings(pattern, ledger.codec.item_digest)
+    else:
         return pattern
     return next((form for form in forms if any(matching_entries(ledger, [form]))), pattern)
 

@@ -38,7 +38,7 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
     runs = [run for run in read_runs(ledger) if not (skips_undos and name == "last" and run.operation == "undo")]
     if name == "last" and runs:  # repeating the command finishes an undo that was cut short
         name = runs[-1].partly_undoes or name
-    matching = _last_run(runs) if name == "last" else [run for run in runs if run.name.startswith(name)]
+    matching = _last_run(runs) if name == "last" else [run for run in runs if run.has_name(name)]
     if len(names := {run.stands_for for run in matching}) == 1:  # a prune stands for its apply
         run = read_run(ledger, names.pop())
         return run, apply_moves(run.stack, "stack", moves_since(ledger, run.name))

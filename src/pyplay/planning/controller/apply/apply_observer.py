@@ -389,7 +389,9 @@ class ApplyObserver(Observer):
                 name = task.titled(result.name)
             if step.private:
                 name += f", {task_place(step)}"
-            self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
+            was_listed = any(each.verdict is Verdict.UNDECIDED and not each.is_expected_idle for each in planned)
+            note = " (planned as `?`)" if was_listed else ""
+            self.unshown[result.host] += (f"{line}  [{name}]{note}" for line in unshown_changes(step, planned))
 
     def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:
         """Whether another host has already reported this change in the same task.

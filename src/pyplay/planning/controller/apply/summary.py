@@ -52,8 +52,13 @@ def write_summary(
     if way_back:
         console.write_note(one_line(way_back) + "\n")
     advice = _advice_lines(project, observer) if observer.contradicted else ()
-    lines = (*_contradiction_lines(observer), *advice, *_summary_lines(observer, code))
+    lines = (*_contradiction_lines(observer), *advice, *_drained_lines(recording), *_summary_lines(observer, code))
     console.write_note("".join(one_line(project.secrets.mask(line)) + "\n" for line in lines))
+
+
+def _drained_lines(recording: Recording | None) -> Iterator[str]:
+    if recording is not None and (hosts := recording.maybe_drained()):
+        yield f"The rolling play did not finish on {join_names(hosts)}, which may still be drained."
 
 
 def _summary_lines(observer: ApplyObserver, code: int) -> Iterator[str]:
