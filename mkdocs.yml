@@ -69,7 +69,6 @@ nav:
       - reference/facts.md
       - reference/output.md
       - reference/connections.md
-      - reference/ssh-options.md
       - reference/tested-hosts.md
       - reference/hand-over.md
       - reference/network.md
@@ -113,6 +112,12 @@ nav:
       - internals/templating.md
       - internals/plans.md
       - internals/ledger.md
+      - internals/removals.md
+      - internals/resources.md
+      - internals/history.md
+      - internals/plugins.md
+      - internals/output.md
+      - internals/ssh-options.md
       - internals/hand-over.md
       - internals/mirror-protocol.md
       - internals/defences.md

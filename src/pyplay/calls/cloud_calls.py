@@ -10,7 +10,7 @@ one. It is therefore told the ids that the ledger has recorded. One call of the 
 
 A resource counts as created only if the search has found nothing, so pyplay never owns what was there before.
 
-How to do all this for a module is in its `by_id` table (see `docs/reference/resources.md`). Most of its values are
+How to do all this for a module is in its `by_id` table (see `docs/internals/resources.md`). Most of its values are
 dotted paths, such as `vpc.id`, which `texts_at` looks up in the arguments, in a result, or in the description that the
 companion returns for one resource. Resources are built here as the JSON mappings that a host would send, and are
 validated like those.

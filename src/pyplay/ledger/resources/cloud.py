@@ -1,4 +1,4 @@
-"""The `by_id` table of a declaration, for resources that a cloud knows by an id. See `docs/reference/resources.md`.
+"""The `by_id` table of a declaration, for resources that a cloud knows by an id. See `docs/internals/resources.md`.
 
 The table names a `read` module, such as `ec2_instance_info`, which returns a description of each resource. Most other
 values of the table are dotted paths into a description, a result or a call's arguments: `vpc.id`, or `name|tags.Name`

@@ -2,7 +2,7 @@
 
 Built-in modules report their resources themselves. For other modules, a declaration derives the resources from the
 call's arguments. With `{kind: queue, identity: [name]}`, a call with `name: mail` manages the resource `queue:mail`.
-Declarations go in a `resources.yml` file or in the module's OPTIONS. See `docs/reference/resources.md`.
+Declarations go in a `resources.yml` file or in the module's OPTIONS. See `docs/internals/resources.md`.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ class DesiredResources(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Declaration:
-    """Describes how the arguments of one module determine its resources. See `docs/reference/resources.md`.
+    """Describes how the arguments of one module determine its resources. See `docs/internals/resources.md`.
 
     The fields refer to the module's options as `NAME`, `NAME|ALIAS` or `NAME=DEFAULT`.
     """

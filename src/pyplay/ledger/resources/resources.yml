@@ -1,4 +1,4 @@
-# What much-used modules of collections manage. docs/reference/resources.md explains the keys.
+# What much-used modules of collections manage. docs/internals/resources.md explains the keys.
 # Options that may hold a secret are never listed as attributes. An entry whose module removes a resource by its name
 # lists the `harmless` options; one item of that list may have several names, so that entries can share it.
 pyplay_resources:

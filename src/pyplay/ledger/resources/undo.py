@@ -1,4 +1,4 @@
-"""The `undo` table of a module: how its resources are removed and restored. See `docs/reference/resources.md`."""
+"""The `undo` table of a module: how its resources are removed and restored. See `docs/internals/resources.md`."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ import pytest
 
 from pyplay.transport.connection.login.table import KEYWORD_ALIASES, SSH_FLAGS, SSH_KEYWORDS, Handling, rows
 
-DOCS = Path(__file__).parents[4] / "docs/reference/ssh-options.md"
+DOCS = Path(__file__).parents[4] / "docs/internals/ssh-options.md"
 # Keywords that `ssh -G` shows only where they are set, each with a value that it takes.
 UNSHOWN = (
     "BindAddress=::1", "BindInterface=lo", "CASignatureAlgorithms=ssh-ed25519", "CertificateFile=x", "ControlPath=x",

@@ -2,7 +2,7 @@
 
 pyplay normally connects with its built-in client, asyncssh. Each keyword is either honoured by that client, has no
 effect on running modules, or needs a feature that asyncssh lacks. In the last case, pyplay falls back to the system's
-`ssh` for that host. `docs/reference/ssh-options.md` shows the same rows.
+`ssh` for that host. `docs/internals/ssh-options.md` shows the same rows.
 
 Source: the man pages of OpenSSH 10, and the names from older releases.
 """
