@@ -114,8 +114,8 @@ def is_reading_command_task(task: Task, settings: Settings) -> bool:
 
 def leaves_nothing(task: Task, args: ModuleOptions, settings: Settings) -> bool:
     """Whether there is evidence that `task` leaves nothing behind but temporary files."""
-    is_reader = unknown_in(args) is None and only_reads(traits_of(task.resolved_action).name, args)
-    is_reader = is_reader or _prints_version(task, args)
+    action = traits_of(task.resolved_action).name
+    is_reader = unknown_in(args) is None and (only_reads(action, args) or _prints_version(task, args))
     return is_reader or traits.is_read(task) or traits.is_temporary(task, args) or is_declared(task, settings)
 
 

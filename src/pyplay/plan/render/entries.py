@@ -62,10 +62,10 @@ SIGNS = {
     "undecided": ("?", "warn", "known after apply"),
     "contingent": ("?", "warn", "known after apply"),
     "action": ("!", "changed", "runs"),
+    "tolerated": ("x", "warn", "error that is rescued or ignored"),
     "failure": ("x", "error", "fails"),
-    "tolerated": ("x", "warn", "fails"),
 }
-"""By kind of step: the sign, its colour, and its description in the legend."""
+"""By kind of step: the sign, its colour, and its description in the legend. There, a sign's last kind wins."""
 
 _CAUSES = {
     "drift": " (reverts drift)",
