@@ -117,6 +117,8 @@ nav:
       - internals/history.md
       - internals/plugins.md
       - internals/output.md
+      - internals/cluster.md
+      - internals/reliability.md
       - internals/ssh-options.md
       - internals/hand-over.md
       - internals/mirror-protocol.md
