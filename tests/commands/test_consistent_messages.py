@@ -25,7 +25,8 @@ def test_the_totals_say_what_they_omit_and_the_apply_names_what_was_unknown(pypl
     ask = {"name": "Ask", "command": "echo yes", "register": "answer", "changed_when": False}
     write_play(pyplay, ask, {"name": "Act", "command": "true", "when": "answer.stdout == 'yes'"}, {"command": "true"})
     out = pyplay(*APPLY).out
-    assert "The totals omit 1 task that never reports a change.\nPlan for 1 host: 1 known after apply; 1 action." in out
+    assert "(the totals omit 1 task that never reports a change)" in out
+    assert "Plan for 1 host: 1 known after apply; 1 action." in out
     assert "  ! command  [Act] (planned as `?`)\n" in out
 
 

@@ -76,14 +76,14 @@ class PlanText:
         command = "destroy" if document.get("destroy") else "apply"
         causes = pending_work_lines(document.get("owed", ()))
         causes += cause_lines(self._output, orphans, command, is_probed=orphans["prunes"])
-        remarks = (*_irreversible_lines(steps), *_uncounted_lines(document))
-        return [*table, *sections.outlier_lines(), *causes, *remarks, summary(document)]
+        return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
     def _write_legend(self, sections: Sections, document: JsonObject) -> None:
         """Explain the signs that were used, and say which text of files was left out."""
         legend = {sign: word for kind, (sign, _, word) in SIGNS.items() if kind in self._used_signs}
         if legend:
-            self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
+            meanings = (f"{sign} {word}" for sign, word in legend.items())
+            self._output.line("   ".join((*meanings, *_uncounted_notes(document))))
         if sections.counts_new_text:
             self._output.line("The content of longer new files is omitted; -v shows it.")
         if document.get("hides_old_text"):
@@ -112,11 +112,11 @@ def _irreversible_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
         yield one_line(f"These tasks cannot be undone: {join_names(tasks)}.")
 
 
-def _uncounted_lines(document: JsonObject) -> Iterator[str]:
-    """Yield a line that explains why the plan lists more tasks than its totals count, if it does."""
+def _uncounted_notes(document: JsonObject) -> Iterator[str]:
+    """Yield a note that explains why the plan lists more tasks than its totals count, if it does."""
     groups = (group for group in document["groups"] if group["status"] == "planned")
     if count := sum(uncounted_steps(group["steps"]) * len(group["hosts"]) for group in groups):
-        yield f"The totals omit {pluralize(count, 'task')} that never report{'s' * (count == 1)} a change."
+        yield f"(the totals omit {pluralize(count, 'task')} that never report{'s' * (count == 1)} a change)"
 
 
 def has_planned_hosts(document: JsonObject) -> bool:
