@@ -100,7 +100,8 @@ def test_a_removal_with_the_wrong_key_can_be_finished_with_the_right_one(pyplay:
     pyplay.write({"t/lines": "", "site.yml": json.dumps([{"hosts": "localhost", "gather_facts": 0, "tasks": tasks}])})
     assert pyplay("apply", "site.yml", "--auto-approve", PYPLAY_KEY=KEY).code == 0
     done = pyplay(*command.split(), "--auto-approve", PYPLAY_KEY=KEY.upper())
-    assert (done.code, done.out.count(", not removed  ["), "Use that key" in done.out) == (2, 3, True), done.out
+    listed = done.out.count(", not undone  [" if command == "undo last" else ", not removed  [")
+    assert (done.code, listed, "Use that key" in done.out) == (2, 3, True), done.out
     assert "another key" in pyplay("ledger", "show", "*/file", PYPLAY_KEY=KEY.upper()).out
     assert pyplay(*command.split(), "--auto-approve", PYPLAY_KEY=KEY).code == 0
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/*")} == {"lines": ""}
