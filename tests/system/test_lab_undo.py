@@ -128,7 +128,7 @@ def test_a_prune_of_every_kind_is_undone(lab: Any) -> None:
     lab.exec(HOST, "for user in suser ops; do chage -d $(date +%F) $user; done", check=True)
     before = state()
     said = apply("[user: {name: suser, state: absent}, user: {name: ops, password: '*'}]")
-    assert "service demo.service, not removed" not in said
+    assert not [line for line in said.splitlines() if "to stop tracking" in line and ":service:demo" in line], said
     assert not lab.exec(HOST, "getent passwd ann; command -v jq; true")
     said += pyplay("undo", "last", "--auto-approve")
     assert not (differences := before ^ state()), f"{said}{differences}"
