@@ -261,7 +261,7 @@ def test_a_third_party_module_replaces_and_keeps_ignored_parts(site: Site) -> No
         queue("first", "{{ 9 - v }}", action_trigger=logs("before_destroy", "going")),
     )
     site.run(1)
-    assert not missing(site.run(2), "-/+ queue first  [", "-/+ queue last (new one first)")
+    assert not missing(site.run(2), "-/+ queue first (configuration", "-/+ queue last (new one first)")
     assert json.loads((site.root / "parts").read_text()) == {"size": 8, "labels": {"A": 1, "B": 2}, "groups": [1, 2]}
     assert json.loads((site.root / "declared").read_text()) == {"size": 1, "labels": {"A": 2, "B": 2}, "groups": [2, 2]}
     assert (json.loads((site.root / "all").read_text())["size"], site.log()) == (1, ["going"])

@@ -241,13 +241,13 @@ class Paragraphs:
         unsettled_kind = _kind_if_unchanged_now(step)
         for resource in own:
             name, lines = described(resource, step, is_brief=self._is_brief)
-            name += _CAUSES.get(resource["cause"], "")
             kind = resource["change"]
+            if kind == "create_then_remove":
+                name += " (new one first)"
+            name += _CAUSES.get(resource["cause"], "")
             if kind == "none" and not step["settled"]:
                 kind = unsettled_kind
                 name += _UNCHANGED_NOW
-            elif kind == "create_then_remove":
-                name += " (new one first)"
             yield self.title(kind, name, task_label)
             yield from lines
             if resource is named[-1]:
