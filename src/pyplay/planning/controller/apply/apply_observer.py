@@ -25,7 +25,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
-from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.ledger.resources.model import Change, ResourceId, kind_name
 from pyplay.plan.model.approvals import Approvals
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.reports import key_of, task_place
@@ -389,7 +389,9 @@ class ApplyObserver(Observer):
                 name = task.titled(result.name)
             if step.private:
                 name += f", {task_place(step)}"
-            self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
+            was_listed = any(each.verdict is Verdict.UNDECIDED and not each.is_expected_idle for each in planned)
+            note = " (planned as `?`)" if was_listed else ""
+            self.unshown[result.host] += (f"{line}  [{name}]{note}" for line in unshown_changes(step, planned))
 
     def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:
         """Whether another host has already reported this change in the same task.
@@ -541,7 +543,7 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
         comes_along = resource.implied and (resource.id.identity in parents or resource.id.identity.startswith(trees))
         if resource.id not in shown and not may_have_new_id and not comes_along:
             identity = HIDDEN if done.private else resource.id.without_digest
-            yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
+            yield f"{_SIGNS.get(resource.change, '~')} {kind_name(*resource.id)} {identity}"
     if not changed and not shown and not any(map(_is_announced, planned)):
         yield f"! {short_name(done.action)}"  # an action without resources, such as a command
 
@@ -557,11 +559,11 @@ def _unlisted(done: Transfer, planned: Transfer | None, *, is_private: bool) -> 
 def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:
     """Return the resources for which the planned `steps` show a change, whether certain or only expected.
 
-    `removed` are those that the apply has removed. If the plan showed one as staying, "may change" does not cover that.
+    `removed` are those that the apply has removed. If the plan showed one as staying, its `?` does not cover that.
     """
     shown: set[ResourceId] = set()
     for step in steps:
-        if step.verdict is Verdict.NONE and not step.settled:  # it is listed with "may change"
+        if step.verdict is Verdict.NONE and not step.settled:  # it is listed with `?`
             shown.update(each.id for each in step.resources if each.after is None or each.id not in removed)
         shown.update(resource.id for resource in step.outlook.preview if resource.changes)
         shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
