@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import sqlite3
 from contextlib import closing
 
 import pytest
@@ -106,6 +107,17 @@ def test_an_archive_stands_for_its_files_until_they_are_to_be_removed(site):
     assert site.orphans(2, "--prune") == {"1", "1#app.tar", "1/lib", "1/lib/a", "1/main"}
     assert site.run("apply", "saved").code == 0
     assert [path.name for path in site.host.iterdir()] == ["2"]
+
+
+@pytest.mark.long
+def test_only_a_removal_decodes_the_entries_of_unpacked_files(site):
+    site.write(DIRECTORY, UNPACK, LINE)
+    site.deploy(1)
+    with closing(sqlite3.connect(site.run.root / ".pyplay/ledger.db")) as database, database:
+        assert database.execute("UPDATE pyplay_entries SET body = body || '!' WHERE name LIKE '%/main'").rowcount == 1
+    site.deploy(1, 2)
+    assert site.run("drift").code == 0
+    assert "/2#app.tar" in site.run("ledger", "list").out
 
 
 def test_large_revisions_expire_sooner(tmp_path, monkeypatch):

@@ -27,7 +27,7 @@ from pyplay.ledger.model import CONTROLLER, SECRET_TEXT, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import GROUP_SIZE, prefetched, with_blobs
 from pyplay.ledger.readings import manifest_digests
-from pyplay.ledger.selection import Selection
+from pyplay.ledger.selection import Entries, Selection
 from pyplay.ledger.writer import Writer
 
 if TYPE_CHECKING:
@@ -83,7 +83,7 @@ class DriftCheck:
             self.scopes.setdefault(scope, []).append(scope)
         # an endpoint, a delegate, or a host that has left the inventory
         elif scope not in self._project.inventory.hosts or scope == CONTROLLER:
-            recorded = self._ledger.entries(scope).values()
+            recorded = self._ledger.entries_without_members(scope).values()
             entries = [entry for entry in recorded if any(claim.host in self._hosts for claim in entry.claims)]
             for machine in {claim.machine for entry in entries if (claim := deciding_claim(entry, self._stack))}:
                 self.scopes.setdefault(machine, []).append(scope)
@@ -157,7 +157,7 @@ class DriftCheck:
         trees = ledger.find([key for state in states for key in state.trees]).values()
         changed = [state.machine for state in states if state.changed_files]
         scopes = {scope for machine in answers for scope in self.scopes[machine]}.union(changed)
-        selection = Selection(scopes=scopes, documents={(OBSERVED, machine) for machine in changed})
+        selection = Selection(scopes, Entries.WITHOUT_MEMBERS, documents={(OBSERVED, machine) for machine in changed})
         view = with_blobs(prefetched(ledger, selection), manifest_digests(trees))
         for machine, answer in answers.items():
             report = self._reports[machine] = MachineReport()
@@ -168,7 +168,8 @@ class DriftCheck:
             self._compare_entries(view, answer, report, accepts=accepts)
             report.add_other_findings(answer, accepts=accepts)
             if answer.changed_files:
-                entries = [entry for entry in view.entries(machine).values() if entry.key not in self._given_up]
+                recorded = view.entries_without_members(machine).values()
+                entries = [entry for entry in recorded if entry.key not in self._given_up]
                 observed = ObservedFiles(view, machine).files
                 report.add_unmanaged(*describe_changes(answer.changed_files, entries, report.drifted_files, observed))
             if accepts:
@@ -192,7 +193,8 @@ class DriftCheck:
     def _compare_entries(self, view: Ledger, answer: MachineState, report: MachineReport, *, accepts: bool) -> None:
         """Add to `report` how the entries differ from `answer`. If `accepts` is true, also update them."""
         scopes = [scope for scope in self.scopes[answer.machine] if scope != answer.machine or not answer.is_replaced]
-        entries = (entry for scope in scopes for entry in view.entries(scope).values() if entry.key in answer.versions)
+        recorded = (entry for scope in scopes for entry in view.entries_without_members(scope).values())
+        entries = (entry for entry in recorded if entry.key in answer.versions)
         transaction = Transaction(durable=True)
         writer = Writer(view, "")
         for entry in sorted(entries, key=lambda entry: entry.shown):

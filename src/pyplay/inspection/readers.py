@@ -13,7 +13,7 @@ from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
 from pyplay.ledger.readings import manifest_digests
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.selection import Fetched, Selection
+from pyplay.ledger.selection import Entries, Fetched, Selection
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -95,17 +95,19 @@ class DriftReaders:
         self._fetching = None
         selection = Selection(
             scopes={scope for scopes in waiting.values() for scope in scopes},
+            entries=Entries.WITHOUT_MEMBERS,
             documents={(kind, machine) for machine in waiting for kind in baselines.KINDS},
         )
         view = prefetched(self._ledger, selection)
-        rows = Fetched({scope: view.entries(scope) for scope in selection.scopes}, {}, {})
+        rows = Fetched({scope: view.entries_without_members(scope) for scope in selection.scopes}, {}, {})
         entries = [entry for in_scope in rows.scopes.values() for entry in in_scope.values()]
         digests = argument_digests(entries) | manifest_digests(entries)
-        return prefetched(view, Selection(scopes=selection.scopes), rows=rows, blobs=self._ledger.blobs(digests))
+        scopes = Selection(selection.scopes, selection.entries)
+        return prefetched(view, scopes, rows=rows, blobs=self._ledger.blobs(digests))
 
     def _requests(self, view: Ledger, scopes: Iterable[str]) -> Iterator[Request]:
         for scope in scopes:
-            for entry in view.entries(scope).values():
+            for entry in view.entries_without_members(scope).values():
                 is_selected = scope in self._hosts or any(claim.host in self._hosts for claim in entry.claims)
                 if is_selected and (claim := deciding_claim(entry, self._stack) or self._requirements_claim(entry)):
                     yield Request(entry, claim)

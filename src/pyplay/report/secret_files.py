@@ -75,15 +75,16 @@ class SecretFiles:
         from pyplay.ledger.observed_files import ObservedFiles  # noqa: PLC0415
         from pyplay.ledger.prefetch import each_scope  # noqa: PLC0415
         from pyplay.ledger.secret_runs import content_claims, unread_files  # noqa: PLC0415
+        from pyplay.ledger.selection import Entries  # noqa: PLC0415
 
         new_scopes = set(scopes) - self.scopes_read
         # Tasks may name a file by another path than its entry. By the digest of their arguments, which are read last:
         unread_calls: dict[str, object] = {}  # the digest of what pyplay wrote
         secret_calls: set[str] = set()
-        for scope, view in each_scope(ledger, new_scopes, kinds=[SECRET_RUNS, OBSERVED]):
+        for scope, view in each_scope(ledger, new_scopes, Entries.WITHOUT_MEMBERS, kinds=[SECRET_RUNS, OBSERVED]):
             self.add_old_secrets(ledger)
             self.add(ObservedFiles(view, scope).secret_paths)
-            entries = view.entries(scope).values()
+            entries = view.entries_without_members(scope).values()
             for entry in unread_files(view, scope, entries):
                 written = (entry.attributes or {}).get("content")
                 self._unread[entry.key.identity] = unread_calls[content_claims(entry)[-1].arguments] = written

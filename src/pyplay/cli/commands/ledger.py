@@ -119,6 +119,8 @@ def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_js
 
     A resource is `owned` if pyplay created it, `modified` if it already existed and pyplay changed it, and otherwise
     `pre-existing`. In JSON, the last two are `adopted` and `observed`.
+
+    The files of an unpacked archive are listed only with a KEY, such as '*', or with --json.
     """
     check_workspace(ledger)
     _explain_if_unused(ledger)
@@ -127,7 +129,8 @@ def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_js
         summary_of(entry) | {"status": "pending" if entry.pending else "intended"}
         for entry in editing.matching_intents(ledger, keys, stack)
     ]
-    for row in chain(map(summary_of, editing.matching_entries(ledger, keys, stack)), planned):
+    entries = editing.matching_entries(ledger, keys, stack, with_members=as_json or bool(keys))
+    for row in chain(map(summary_of, entries), planned):
         worded = in_words(row)
         flags = "".join(f" ({flag})" for flag in worded["flags"])
         text = f"{worded['status']:<12} {row['key']}{flags}  [{', '.join(row['stacks'])}]  {row.get('label', '')}"

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
+from itertools import chain
 from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -18,15 +19,17 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import cause_of, is_put_back
-from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.model import Key
+from pyplay.ledger.prefetch import in_groups, prefetched
 from pyplay.ledger.resources.model import Change, kind_name
+from pyplay.ledger.selection import Entries, Selection
 from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Container, Iterator, Mapping
+    from collections.abc import Collection, Container, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Call
@@ -83,6 +86,17 @@ def _keys(plan: Plan, scope: str, hosts: Collection[str]) -> list[Key]:
     return [use.key for use in _uses(plan, scope, hosts)]
 
 
+def _entries_by_scope(
+    ledger: Ledger, keys: Mapping[str, Sequence[Key]]
+) -> Iterator[tuple[str, dict[Key, LedgerEntry]]]:
+    """Yield each scope of `keys` with its entries. Of the members of archives, only those among its `keys` are read."""
+    for scopes in in_groups(keys):
+        paths = {scope: [key for key in keys[scope] if key.kind == "path"] for scope in scopes}
+        view = prefetched(ledger, Selection(scopes, Entries.WITHOUT_MEMBERS, [*chain.from_iterable(paths.values())]))
+        for scope in scopes:
+            yield scope, view.find(paths[scope]) | view.entries_without_members(scope)
+
+
 def compare_with_ledger(
     plan: Plan, ledger: Ledger, replaced: Collection[str], *, only_causes: bool = False
 ) -> tuple[Plan, dict[str, Versions]]:
@@ -98,8 +112,10 @@ def compare_with_ledger(
         return plan, versions
     hosts = hosts_by_scope(plan)
     scopes = [scope for scope in hosts if not (only_causes and changing_hosts.isdisjoint(hosts[scope]))]
-    for scope, view in each_scope(ledger, scopes):
-        entries = view.entries(scope)
+    to_change = {
+        scope: [use.key for use in _uses(plan, scope, hosts[scope]) if use.resource.changes] for scope in scopes
+    }
+    for scope, entries in _entries_by_scope(ledger, to_change):
         uses = list(_uses(plan, scope, hosts[scope]))
         changing = {use.key.id: _version(entries, use.key) for use in uses if use.resource.changes}
         versions[scope] = Versions(changing, _digest(entries, [use.key for use in uses]))
@@ -172,9 +188,9 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
         return
     hosts = hosts_by_scope(plan) if trusts_unchanged else {}
     scopes = [scope for scope, versions in plan.ledger.versions.items() if versions.changing or trusts_unchanged]
-    for scope, view in each_scope(ledger, scopes):
+    to_change = {scope: [Key(scope, *each) for each in plan.ledger.versions[scope].changing] for scope in scopes}
+    for scope, entries in _entries_by_scope(ledger, to_change):
         versions = plan.ledger.versions[scope]
-        entries = view.entries(scope)
         by_id = {key.id: entry for key, entry in entries.items()}
         for resource, version in versions.changing.items():
             entry = by_id.get(resource)

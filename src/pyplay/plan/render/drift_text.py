@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.resources.model import resource_name
 from pyplay.plan.render.lines import Line, detail, diff_lines, title
 from pyplay.plan.render.merging import HostLines
 from pyplay.plan.render.plan_text import pluralize
@@ -82,7 +83,7 @@ def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: b
         if resource["missed"] or lists_all:
             yield title("?", f"{_resource_name(host, resource)}: not checked ({resource['reason']})", "warn")
     notes = [
-        title("?", f"{_resource_name(host, resource)}: note: {resource['reason']}", "warn")
+        title("=", f"{_resource_name(host, resource)}: note: {resource['reason']}", "warn")
         for resource in result.get("notes", ())
     ]
     yield from _first_of(notes, "notes", lists_all=lists_all)
@@ -98,7 +99,7 @@ def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: b
 def _first_of(lines: Sequence[Line], what: str, *, lists_all: bool) -> Iterator[Line]:
     yield from lines if lists_all else lines[:_MAX_LISTED]
     if len(lines) > _MAX_LISTED and not lists_all:
-        yield title("?", f"and {len(lines) - _MAX_LISTED} more {what}; -v lists them", "warn")
+        yield title("", f"… and {len(lines) - _MAX_LISTED} more {what}; -v lists them", "warn")
 
 
 def _unmanaged_line(change: JsonObject) -> Line:
@@ -111,7 +112,7 @@ def _unmanaged_line(change: JsonObject) -> Line:
 
 
 def _resource_name(host: str, resource: JsonObject) -> str:
-    name = f"{resource['kind']} {resource.get('label', resource['id'])}"
+    name = resource_name(resource["kind"], resource.get("label", resource["id"]))
     return name if resource["scope"] == host else f"{name} at {resource['scope']}"
 
 

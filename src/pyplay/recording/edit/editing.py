@@ -50,12 +50,15 @@ def matches_pattern(text: str, pattern: str) -> bool:
     return fnmatchcase(text, pattern.replace("[", "[[]").replace("?", "[?]").replace(r"\*", "[*]"))
 
 
-def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> Iterator[LedgerEntry]:
+def matching_entries(
+    ledger: Ledger, patterns: Sequence[str], stack: str | None = None, *, with_members: bool = True
+) -> Iterator[LedgerEntry]:
     """Yield the entries that match `patterns` and `stack`, sorted by key. Scopes that cannot match are not read."""
     prefixes = [pattern.partition("*")[0] for pattern in patterns] or [""]
     for scope in ledger.scopes(stack):
         if any(prefix.startswith(f"{scope}:") or scope.startswith(prefix) for prefix in prefixes):
-            entries = sorted(ledger.entries(scope).values(), key=lambda entry: entry.shown)
+            stored = ledger.entries(scope) if with_members else ledger.entries_without_members(scope)
+            entries = sorted(stored.values(), key=lambda entry: entry.shown)
             yield from (entry for entry in entries if matches(entry, patterns, stack))
 
 

@@ -28,6 +28,7 @@ from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.selection import Entries
 from pyplay.plan.model.basis import compare_with_ledger
 from pyplay.plan.model.overview import Overview
 from pyplay.plan.model.read_only_tasks import declaration_warnings
@@ -290,7 +291,8 @@ class _LedgerPlanning:
 
     def _refuse_protected(self, plan: Plan, replaced: Collection[str]) -> None:
         """Stop if a task would remove a resource that `prevent_destroy` protects."""
-        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else self._ledger.entries(scope), self._stack))
+        entries_of = self._ledger.entries_without_members
+        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else entries_of(scope), self._stack))
 
 
 def _overwrites(call: Call, resource: Resource) -> bool:
@@ -339,8 +341,8 @@ class OtherStacks:
         entries = self._ledger.find(list(steps)) if steps else {}
         # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
         unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
-        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}):
-            entries |= {key: entry for key, entry in view.entries(scope).items() if key in steps}
+        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}, Entries.WITHOUT_MEMBERS):
+            entries |= {key: entry for key, entry in view.entries_without_members(scope).items() if key in steps}
         for key, entry in entries.items():
             if any(claim.stack != self._stack for claim in entry.claims):
                 yield from ((step, entry) for step in steps[key].values())
