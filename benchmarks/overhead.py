@@ -2,12 +2,13 @@
 
     python benchmarks/overhead.py plan HOSTS     a plan, against `--check --diff`
     python benchmarks/overhead.py apply HOSTS    the apply of a saved plan, against a run
+    python benchmarks/overhead.py deploy HOSTS   an apply including its plan, against a run
     python benchmarks/overhead.py ledger HOSTS   a run with `ledger = always`, against one without
     python benchmarks/overhead.py log HOSTS      a run, against one that cannot write its log
     python benchmarks/overhead.py drift HOSTS    drift, against the run that made W1's files
 
 A first run makes the files and fills the ledger, so that the pairs change nothing. The order within a pair alternates.
-With `ledger --first`, each run starts with empty hosts and an empty ledger instead.
+With `--first`, each run of `deploy` or `ledger` starts with empty hosts and an empty ledger instead.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
 
 FIGURES = {"wall": "wall time", "cpu": "CPU time on the controller", "hosts_cpu": "CPU time on the hosts"}
-BASELINES = {"plan": "diff", "apply": "run", "ledger": "run", "log": "unlogged"}
+BASELINES = {"plan": "diff", "apply": "run", "deploy": "run", "ledger": "run", "log": "unlogged"}
 
 
 class Project:
@@ -53,6 +54,7 @@ class Project:
             "plan": (["plan", *where, w1], says(f"{count * times * 30} unchanged")),
             "save": (["plan", "-o", saved, *where, w1], says("Saved")),
             "apply": (["apply", saved], answered(count)),
+            "deploy": (["apply", "--auto-approve", *where, w1], answered(count)),
             "drift": (["drift", *where], says(f"{count} host")),
         }
 
@@ -64,6 +66,7 @@ class Project:
         if first:
             shutil.rmtree(self._hosts.work, ignore_errors=True)
             Path(self._files["PYPLAY_LEDGER_URL"]).unlink(missing_ok=True)
+        self._hosts.work.mkdir(exist_ok=True)  # the hosts share it, so a plan must not expect each to create it
         words, is_done = self._commands[name]
         environment = {**self._files, "PYPLAY_LEDGER": "always" if name == "ledger" else "apply"}
         if name in ("log", "unlogged"):
@@ -116,8 +119,8 @@ def main() -> None:
     parser.add_argument("--times", type=int, default=1, help="repeat W1's 30 tasks")
     parser.add_argument("--first", action="store_true", help="measure first runs, which change everything")
     options = parser.parse_args()
-    if options.first and options.command != "ledger":
-        parser.error("--first works only with `ledger`")
+    if options.first and options.command not in ("deploy", "ledger"):
+        parser.error("--first works only with `deploy` and `ledger`")
     with project(options.hosts, options.times) as w1:
         if options.command == "drift":
             drift(w1)

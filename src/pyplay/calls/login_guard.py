@@ -373,6 +373,8 @@ class LoginGuard(ExitStack):
                 by_verdict[outcome.verdict][machine] = outcome._replace(reason=self._shown(outcome.reason))
         for machine in by_verdict[Verdict.WORKS]:
             self._is_due_to_rollout.pop(machine, None)
+        if by_verdict[Verdict.REFUSED] and (spare := self._project.caller.spare_workers):
+            spare.close()  # what follows must not depend on a login that cannot be repeated
         return by_verdict
 
     def _refusals(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:

@@ -95,6 +95,11 @@ class LastingRun:
             self._is_closed = True
             self.workers.close()
 
+    def set_aside(self) -> None:
+        """Prepare the connections for a pause of any length, unless they are the only way to some machines."""
+        if not self._pool.kept_open:
+            self.workers.pool.set_aside()
+
     def keep_open(self, machines: Collection[str], mode: RunMode) -> None:
         """From now on, reach `machines` through the Runners that are open, and run tasks in `mode`."""
         self._pool.kept_open = frozenset(machines)

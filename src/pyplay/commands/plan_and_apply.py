@@ -17,6 +17,7 @@ from pyplay.base.diagnostics.errors import InventoryError, OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
+from pyplay.executor.spare import SpareWorkers
 from pyplay.plan.file.overrides import request_of
 from pyplay.plan.render.approval import check_can_ask, is_approved
 from pyplay.plan.render.plan_text import PlanText, has_planned_hosts, summary
@@ -208,7 +209,9 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
             proposal, watch = restore(path), partial(history.watch, kind="apply", words=("apply", path))
             run = request_of(proposal.options, request.overrides or {})
             history.expect(run, "apply")
-            return history.ended(carry_out(proposal, run, request, caller, watch))
+            with closing(SpareWorkers()) as spare_workers:
+                code = carry_out(proposal, run, request, replace(caller, spare_workers=spare_workers), watch)
+            return history.ended(code)
         history.expect(request.run, "apply")
         code = plan_and_apply(request.run, request, caller, partial(history.watch, kind="apply"))
         return history.ended(1, "declined") if code is None else history.ended(code)
@@ -223,7 +226,8 @@ def plan_and_apply(
     is_preview = rollback is not None and rollback.is_preview
     if not (request.auto_approve or is_preview):
         check_can_ask(run.playbooks)
-    with EarlyLocks() as early_locks:
+    with EarlyLocks() as early_locks, closing(SpareWorkers()) as spare_workers:
+        caller = replace(caller, spare_workers=spare_workers)
         proposal, project, console = propose(
             run, replace(caller, reporters=()), None if is_preview else early_locks, watch=watch, rollback=rollback
         )

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.calls.direct_calls import add_recorded_host
 from pyplay.commands.drift import check_drift_again, read_after_removals
+from pyplay.executor.spare import SpareWorkers
 from pyplay.language.inventory.patterns import split_pattern
 from pyplay.ledger.errors import LockedError
 from pyplay.plan.render.approval import check_can_ask
@@ -34,8 +35,14 @@ def open_command(
     """Open the project, console, ledger and history for `command`. Fail first if approval cannot be asked for."""
     if not request.check and not auto_approve:
         check_can_ask(request.playbooks, "add --auto-approve, or use --check to preview the changes")
-    project, console = open_quietly(request, caller)
-    with CommandRecording() as history, console.reporting(), closing(open_ledger(project)) as ledger:
+    spare_workers = SpareWorkers()
+    project, console = open_quietly(request, replace(caller, spare_workers=spare_workers))
+    with (
+        closing(spare_workers),
+        CommandRecording() as history,
+        console.reporting(),
+        closing(open_ledger(project)) as ledger,
+    ):
         history.watch(project, console, command, (command, *arguments, *request.playbooks))
         add_departed_hosts(project, ledger)
         project.check_limit()

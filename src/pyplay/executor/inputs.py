@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
@@ -31,6 +32,7 @@ class WorkerInputs:
         interactive: Whether a user can answer prompts at the controller.
         progress: Whether to report when each host starts a task.
         needs_addresses: Whether the mode reads the tasks' addresses, as plans, applies and the ledger do.
+        run_key: See `WorkerSetup`.
     """
 
     options: RunOptions
@@ -51,3 +53,4 @@ class WorkerInputs:
     view: inputs.InputView = field(default_factory=inputs.view)
     has_action_plugins: bool = False  # whether a task that is known so far needs one
     vars_plugins: VarsPlugins | None = None  # inherited through a fork, with their cached results
+    run_key: str = field(default_factory=lambda: os.urandom(16).hex())

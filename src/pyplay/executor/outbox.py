@@ -99,9 +99,11 @@ class Outbox:
             raise
         return message
 
-    async def close(self) -> None:
-        """Flush and close the channel."""
+    async def close(self, last_payload: bytes = b"") -> None:
+        """Flush and close the channel. If there is a `last_payload`, it gets a frame of its own."""
         self._flush()
+        if last_payload and not self._writer.is_closing():
+            self._writer.write(frame(last_payload))
         self._writer.close()
         try:
             await self._writer.wait_closed()

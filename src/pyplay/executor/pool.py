@@ -6,6 +6,7 @@ helper process, the *zygote*. Each worker communicates with the controller over 
 
 from __future__ import annotations
 
+import os
 import selectors
 import time
 from collections import deque
@@ -17,10 +18,13 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.portable import usable_cpus
 from pyplay.base.source import inputs
 from pyplay.executor.frames import FrameReader, frame
+from pyplay.executor.spare import CLOSE_SECONDS, WaitingWorkers
 from pyplay.executor.wire import (
+    WAITING,
     Bug,
     CancelAll,
     CloseDown,
+    CloseSpare,
     PromptAnswer,
     PromptRequest,
     Records,
@@ -28,9 +32,11 @@ from pyplay.executor.wire import (
     Reset,
     RunRound,
     Secrets,
+    SetAside,
     Stopped,
     VariablesRead,
 )
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.secrets import Derived, Hidden
 from pyplay.tasks.contract.executor import Notice, Progress, StoppedTask, WorkerLost
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
@@ -43,6 +49,7 @@ if TYPE_CHECKING:
     from typing import Any
 
     from pyplay.executor.shared_tasks import SharedTasks
+    from pyplay.executor.spare import SpareWorkers
     from pyplay.executor.zygote import WorkerHandle, Zygote
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.secrets import SecretTexts
@@ -51,7 +58,6 @@ if TYPE_CHECKING:
 Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress | Activity | OutputLines | LoopStart
 
 _READ_SIZE = 1 << 18
-_CLOSE_SECONDS = 40.0  # modules get 30 s to end
 _CANCEL_SECONDS = 30.0  # for a busy worker to report what it has cancelled
 
 
@@ -110,6 +116,13 @@ class WorkerPool:
         self._cached_answers: dict[str, str | None] = {}  # answers to questions that are asked only once
         self._zygote: Zygote | None = None
 
+        self._spare: SpareWorkers | None = None
+        self._may_be_kept = False  # until a worker is cancelled or dies
+        self._keeps_connections = False
+        self._has_spare_connections = False
+        self._first_change: int | None = None  # the first task that may have changed a host since they became spare
+        self._inputs: int | None = None  # a file descriptor. macOS can lose one in transit if the sender closes it
+
     def start(self, zygote: Zygote) -> None:
         """Set the `zygote` that forks the workers, and request the first worker in the background.
 
@@ -117,6 +130,24 @@ class WorkerPool:
         """
         self._zygote = zygote
         zygote.expect()
+
+    def join(self, spare: SpareWorkers, *, may_be_kept: bool, is_preview: bool) -> None:
+        """Make this one of several runs of a command. If the workers `may_be_kept`, `close` leaves them to `spare`.
+
+        A run that `is_preview` then releases no host, since the next run needs the same ones.
+        """
+        spare.begin_run()
+        self._spare, self._may_be_kept, self._keeps_connections = spare, may_be_kept, may_be_kept and is_preview
+
+    def take_over(self, waiting: WaitingWorkers, log: int, inputs_fd: int) -> None:
+        """Like `start`, with the workers of an earlier run. The pool closes `inputs_fd`, which has the new inputs."""
+        self._zygote, self._inputs = waiting.zygote, inputs_fd
+        self._worker_indexes, self._host_counts = waiting.indexes, waiting.host_counts
+        self._workers = [_Worker(handle) for handle in waiting.handles]
+        for worker in self._workers:
+            self._selector.register(worker.handle.socket, selectors.EVENT_READ, worker)
+        self._has_spare_connections = True
+        waiting.send_setup([log, inputs_fd])
 
     def define(self, tasks: Sequence[Task]) -> None:
         """Register tasks created after `start`."""
@@ -128,6 +159,10 @@ class WorkerPool:
 
     def dispatch(self, work: Round) -> None:
         """Start one task on the round's hosts concurrently."""
+        if self._has_spare_connections and self._first_change not in (None, work.task_id):
+            # A new login may now differ from an old one: the user may have other groups, or the name another address.
+            self._has_spare_connections = False
+            self._send_to_all(self._encode(CloseSpare()))
         hosts_by_worker: dict[int, list[str]] = {}
         for host in work.hosts:
             hosts_by_worker.setdefault(self._worker_index_of(host), []).append(host)
@@ -167,6 +202,8 @@ class WorkerPool:
 
     def release(self, hosts: Iterable[str]) -> None:
         """Close the connections of hosts that have no play left."""
+        if self._keeps_connections:
+            return
         hosts_by_worker: dict[int, list[str]] = {}
         for host in hosts:
             if host in self._worker_indexes:
@@ -174,12 +211,18 @@ class WorkerPool:
         for index, names in hosts_by_worker.items():
             self._send(self._workers[index], self._encode(Release(tuple(names))))
 
+    def set_aside(self) -> None:
+        """Prepare the connections for a pause of any length, such as the wait for approval."""
+        self._has_spare_connections, self._first_change = True, None
+        self._send_to_all(self._encode(SetAside()))
+
     def reset_connection(self, host: str) -> None:
         """Close the host's connections in every worker."""
         self._send_to_all(self._encode(Reset(host)))
 
     def cancel(self) -> Sequence[StoppedTask]:
         """Cancel the running tasks on every host, and return what became of them. Ctrl-C ends the wait for that."""
+        self._may_be_kept = False
         self._send_to_all(self._encode(CancelAll()))
         deadline = time.monotonic() + _CANCEL_SECONDS
         with suppress(KeyboardInterrupt):
@@ -200,12 +243,39 @@ class WorkerPool:
         """End the workers. They first stop pyplay's processes on the hosts, so that nothing is left behind."""
         if self._zygote is None:
             return
-        self._send_to_all(self._encode(CloseDown()))
-        self._drain(time.monotonic() + _CLOSE_SECONDS)
+        spare, self._spare = self._spare, None
+        is_idle = bool(self._workers) and not any(worker.running for worker in self._workers)
+        if spare is not None and spare.end_run() and self._may_be_kept and is_idle:
+            self._leave_workers_to(spare, self._zygote)
+        else:
+            self._send_to_all(self._encode(CloseDown()))
+            self._drain(time.monotonic() + CLOSE_SECONDS)
+            self._zygote.close()
         self._workers.clear()
         self._selector.close()
-        self._zygote.close()
         self._zygote = None
+        if self._inputs is not None:
+            os.close(self._inputs)
+
+    def _leave_workers_to(self, spare: SpareWorkers, zygote: Zygote) -> None:
+        """Ask the workers to wait for the next run. If one of them exits instead, end them all."""
+        self._send_to_all(self._encode(CloseDown(may_wait=True)))
+        deadline = time.monotonic() + CLOSE_SECONDS
+        waiting_count = 0
+        while self._selector.get_map() and (remaining := deadline - time.monotonic()) > 0:
+            for key, _ in self._selector.select(remaining):
+                worker: _Worker = key.data
+                data = _receive(worker.handle.socket)
+                is_waiting = WAITING in list(worker.reader.feed(data))
+                waiting_count += is_waiting
+                if is_waiting or not data:
+                    self._selector.unregister(worker.handle.socket)
+        handles = [worker.handle for worker in self._workers]
+        workers = WaitingWorkers(zygote, handles, self._worker_indexes, self._host_counts)
+        if waiting_count == len(handles):
+            spare.keep(workers)
+        else:
+            workers.close()
 
     def _drain(self, deadline: float) -> None:
         """Read until every worker has closed its socket or `deadline` has passed, then stop the remaining workers."""
@@ -304,7 +374,14 @@ class WorkerPool:
                 worker.running[message.host, message.task_id] = True
             if isinstance(message, TaskResult):
                 worker.running.pop((message.host, message.task_id), None)
+                if self._has_spare_connections and self._first_change is None and self._may_have_changed(message):
+                    self._first_change = message.task_id
             self._pending.append(message)
+
+    def _may_have_changed(self, result: TaskResult) -> bool:
+        """Whether a task may have changed something. A command may have, whatever its `changed_when` says."""
+        runs_command = traits_of(self._shared.tasks[result.task_id].resolved_action).runs_command
+        return not (result.skipped or result.check_mode) and (result.changed or result.failed or runs_command)
 
     def _prompt(self, request: PromptRequest) -> PromptAnswer:
         if request.purpose == "show":
@@ -327,6 +404,7 @@ class WorkerPool:
 
     def _replace_dead_worker(self, worker: _Worker) -> None:
         """Replace a dead worker and report its unanswered tasks."""
+        self._may_be_kept = False
         self._forget(worker)
         self._prompt_requests = deque(entry for entry in self._prompt_requests if entry[0] is not worker)
         end = self._reap(worker)

@@ -7,19 +7,22 @@ In two cases, a new zygote is forked instead, which inherits the inputs:
 
 - The inputs are so large that forking is faster (thousands of tasks, or thousands of hosts with variables).
 - The inputs cannot be pickled, for example because they contain values from user plugins.
+
+The workers of an earlier run (see `spare`) get a pickle, too.
 """
 
 from __future__ import annotations
 
 import copyreg
 import io
+import os
 import pickle
 from functools import partial
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.portable import anonymous_file
-from pyplay.executor.preload import load
+from pyplay.executor.preload import load, unpack
 from pyplay.executor.zygote import Zygote
 from pyplay.language.playbook.model import Block, Task, TaskKind
 
@@ -31,6 +34,9 @@ if TYPE_CHECKING:
 
 MAX_PICKLED_TASKS, MAX_PICKLE_BYTES = 4000, 1_500_000
 """Above these limits, pickling takes longer than importing the worker code again (about 70 ms)."""
+
+MAX_BYTES_FOR_SPARE_WORKERS = 16_000_000
+"""The limit is higher for them, since they also save the logins. But each of them holds its own copy of the inputs."""
 
 _SENT_FIELDS = tuple(name for name in Task.__slots__ if name not in ("arg_origins", "address"))
 _sent_values = attrgetter(*_SENT_FIELDS)
@@ -48,12 +54,18 @@ def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> 
         zygote = Zygote(load, partial(_set_up_inherited, inputs))
         zygote.send_setup([log])
         return zygote
-    memory = anonymous_file("pyplay-inputs")
-    with open(memory, "wb") as stream:  # noqa: PTH123  # `memory` is a file descriptor, not a path
-        stream.write(pickled)
-        stream.flush()
-        early.send_setup([log, memory])
+    memory = file_with(pickled)
+    early.send_setup([log, memory])
+    os.close(memory)
     return early
+
+
+def file_with(pickled: bytes) -> int:
+    """Return the descriptor of a new file that holds the `pickled` inputs."""
+    memory = anonymous_file("pyplay-inputs")
+    with open(memory, "wb", closefd=False) as stream:  # `memory` is a file descriptor, not a path
+        stream.write(pickled)
+    return memory
 
 
 class _TooLargeError(Exception):
@@ -61,20 +73,24 @@ class _TooLargeError(Exception):
 
 
 class _BoundedBuffer(io.BytesIO):
-    """A buffer that raises _TooLargeError beyond MAX_PICKLE_BYTES."""
+    """A buffer that raises _TooLargeError beyond `limit` bytes."""
+
+    def __init__(self, limit: int) -> None:
+        super().__init__()
+        self._limit = limit
 
     def write(self, data: Any, /) -> int:
         """Append `data`."""
-        if self.tell() + len(data) > MAX_PICKLE_BYTES:
+        if self.tell() + len(data) > self._limit:
             raise _TooLargeError
         return super().write(data)
 
 
-def pickle_inputs(inputs: WorkerInputs) -> bytes | None:
+def pickle_inputs(inputs: WorkerInputs, limit: int = MAX_PICKLE_BYTES) -> bytes | None:
     """Return `inputs` pickled, or None if they are too large or cannot be pickled."""
     if len(inputs.tasks) > MAX_PICKLED_TASKS:
         return None
-    buffer = _BoundedBuffer()
+    buffer = _BoundedBuffer(limit)
     pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
     reducers: dict[type, Any] = {} if inputs.needs_addresses else {Task: _reduce_task}
     if not (inputs.options.planning and any(map(_may_name_tasks, inputs.tasks.values()))):
@@ -115,4 +131,5 @@ def _rebuild_task(*values: Any) -> Task:
 def _set_up_inherited(inputs: WorkerInputs, fds: Sequence[int]) -> RunWorker:
     from pyplay.executor.worker_setup import set_up  # noqa: PLC0415  # only in the zygote
 
-    return set_up(inputs, fds[0])
+    is_later_run = len(fds) > 1  # its inputs come as a pickle
+    return unpack(fds) if is_later_run else set_up(inputs, fds[0])

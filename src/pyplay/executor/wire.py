@@ -57,6 +57,16 @@ class Reset:
 
 
 @dataclass(frozen=True, slots=True)
+class SetAside:
+    """Expect a long pause: make the connections spare ones (`Connections.set_aside`)."""
+
+
+@dataclass(frozen=True, slots=True)
+class CloseSpare:
+    """Close the spare connections that no task has used."""
+
+
+@dataclass(frozen=True, slots=True)
 class CancelAll:
     """Stop every running task, and answer with `Stopped`."""
 
@@ -70,7 +80,13 @@ class Stopped:
 
 @dataclass(frozen=True, slots=True)
 class CloseDown:
-    """Close every connection, and exit."""
+    """Close every connection, and exit. A worker that `may_wait` can answer `WAITING` instead (see `spare`)."""
+
+    may_wait: bool = False
+
+
+WAITING = b"waiting"
+"""Worker to controller: the payload of its last frame before it waits for the inputs of the next run."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,9 +9,11 @@ from __future__ import annotations
 import asyncio
 import os
 import signal
+import socket
 import threading
 import time
 import traceback
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Literal, cast
 
 from pyplay.base.blocking import NotAhead
@@ -23,9 +25,11 @@ from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.executor.frames import FrameReader
 from pyplay.executor.outbox import Outbox
 from pyplay.executor.wire import (
+    WAITING,
     Bug,
     CancelAll,
     CloseDown,
+    CloseSpare,
     Define,
     NewVariables,
     PromptAnswer,
@@ -34,6 +38,7 @@ from pyplay.executor.wire import (
     Reset,
     RunRound,
     Secrets,
+    SetAside,
     Stopped,
 )
 from pyplay.language.templating.secrecy.hidden import IS_UNSHOWN
@@ -51,7 +56,6 @@ from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
 from pyplay.tasks.remote import TaskRemote
 
 if TYPE_CHECKING:
-    import socket
     from collections.abc import Awaitable, Callable, Coroutine, Sequence
 
     from pyplay.base.diagnostics.model import Diagnostic
@@ -63,6 +67,8 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round
     from pyplay.tasks.remote import TaskPlugins
     from pyplay.tasks.run_mode import RunMode
+
+    NextSetup = Callable[[int, int], WorkerSetup]
 
 _READ_SIZE = 1 << 18
 _BUG_EXIT_STATUS = 70
@@ -94,19 +100,55 @@ class SuspendableLoop(asyncio.SelectorEventLoop):
         self._seconds_stopped += max(0.0, self.time() - self._next_tick)
 
 
-def run_worker(channel: socket.socket, setup: WorkerSetup) -> None:
-    """Run a worker until the controller closes it or exits. `channel` is the worker's end of the socket."""
+def run_worker(channel: socket.socket, setup: WorkerSetup, next_setup: NextSetup | None = None) -> None:
+    """Run a worker until the controller closes it or exits. `channel` is the worker's end of the socket.
+
+    With `next_setup`, the worker can serve further runs (see `spare`). It takes the file descriptors that they send.
+    """
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     with asyncio.Runner(loop_factory=SuspendableLoop) as runner:
-        runner.run(_work(channel, setup))
+        runner.run(_serve_runs(channel, setup, next_setup))
 
 
-async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
+async def _serve_runs(channel: socket.socket, setup: WorkerSetup, next_setup: NextSetup | None) -> None:
+    prompter = RemotePrompter(lambda _: None, interactive=False)  # a kept connection may prompt in a later run
+    if next_setup is None:
+        await _work(channel, setup, prompter, None)
+        return
+    access: HostAccess | None = None
+    with channel:
+        # Each run has a task, so that its context variables end with it, and a descriptor for its streams to close.
+        while access := await asyncio.create_task(_work(channel.dup(), setup, prompter, access)):
+            if not (fds := await _next_inputs(channel)):
+                await access.close()
+                return
+            if setup.log is not None:
+                os.close(setup.log)
+            setup = next_setup(*fds)
+
+
+async def _next_inputs(channel: socket.socket) -> list[int]:
+    """Wait for the file descriptors of the next run's inputs. Return none if no run follows."""
+    loop, is_readable = asyncio.get_running_loop(), asyncio.Event()
+    loop.add_reader(channel, is_readable.set)
+    await is_readable.wait()
+    loop.remove_reader(channel)
+    with suppress(ConnectionError):
+        return socket.recv_fds(channel, 1, 2)[1]
+    return []
+
+
+async def _work(
+    channel: socket.socket, setup: WorkerSetup, prompter: RemotePrompter, earlier: HostAccess | None
+) -> HostAccess | None:
+    """Serve one run, with the connections of an `earlier` one. Return its own access if the worker is to wait."""
     reader, writer = await asyncio.open_unix_connection(sock=channel)
     outbox = Outbox(writer, setup.shared_tasks.codec, setup.environment.secrets)
     outbox.before_send = setup.before_send
-    prompter = RemotePrompter(outbox.put, interactive=setup.interactive)
+    prompter.redirect(outbox.put, interactive=setup.interactive)
     context, access = _assemble(setup, outbox.put, prompter)
+    if earlier is not None:
+        access.take_over(earlier)
     worker = Worker(setup, context, access, outbox, prompter)
     loop = asyncio.get_running_loop()
     for number in (signal.SIGTERM, signal.SIGHUP):  # a supervisor or a closing terminal signals the whole process group
@@ -121,12 +163,14 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
                     if isinstance(message, Define):
                         setup.definitions.append(bytes(payload))
                     if not await worker.take(message):
-                        await worker.close()
-                        await outbox.close()
-                        return
+                        waits = message.may_wait and worker.can_wait
+                        await worker.close(keeps_connections=waits)
+                        await outbox.close(WAITING if waits else b"")
+                        return access if waits else None
             await worker.close()
     except Exception as error:  # noqa: BLE001  # the process's top-level handler
         await exit_after_bug(outbox, error, setup.options.verbosity)
+    return None
 
 
 def _assemble(
@@ -214,6 +258,10 @@ class RemotePrompter:
         self._pending: dict[int, asyncio.Future[PromptAnswer]] = {}
         self._count = 0
 
+    def redirect(self, send: Callable[[PromptRequest], None], *, interactive: bool) -> None:
+        """Forward later prompts through `send`."""
+        self._send, self._interactive = send, interactive
+
     @property
     def interactive(self) -> bool:
         """Whether the controller has a terminal."""
@@ -282,6 +330,10 @@ class Worker:
                 self._spawn(self._access.release(hosts))
             case Reset(host):
                 self._spawn(self._access.reset(host))
+            case SetAside():
+                self._spawn(self._access.set_aside())
+            case CloseSpare():
+                self._spawn(self._access.close_spare())
             case CancelAll():
                 await self._interrupt()
             case PromptAnswer():
@@ -292,15 +344,20 @@ class Worker:
                 raise TypeError(f"unknown message {type(message).__name__}")
         return True
 
-    async def close(self) -> None:
-        """Close every connection. Commands that have started on a host run to their end, unless they were cancelled."""
+    @property
+    def can_wait(self) -> bool:
+        """Whether this process can serve another run. Plugins and ansible-core leave state that cannot be dropped."""
+        return not (self._setup.plugins.may_have_run or self._access.sessions or self._access.cores)
+
+    async def close(self, *, keeps_connections: bool = False) -> None:
+        """Close every connection, or set it aside. Started commands run to their end, unless they were cancelled."""
         if self._interruption is not None:
             await self._interruption
         running = list(self._running)
         self._access.calls.detach()
         self._cancel()
         await asyncio.gather(*running, return_exceptions=True)
-        await self._access.close()
+        await (self._access.set_aside() if keeps_connections else self._access.close())
 
     def terminate(self, number: int) -> None:
         """Cancel the running commands and close every connection, then die by the signal `number`."""

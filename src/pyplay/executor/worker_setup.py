@@ -1,4 +1,6 @@
-"""Build the setup that all workers share. This runs once in the zygote, the process that forks the workers.
+"""Build the setup that all workers share. This runs in the zygote, the process that forks the workers.
+
+It also runs in each worker that an earlier run has left (see `spare`).
 
 Importing this module imports the worker code, so the controller does not import it.
 """
@@ -7,6 +9,7 @@ from __future__ import annotations
 
 import functools
 import importlib
+import mmap
 import os
 import pickle
 from contextlib import contextmanager
@@ -63,13 +66,26 @@ ACTION_PLUGIN_MODULES = (
 
 def unpack(log: int, inputs_fd: int) -> RunWorker:
     """Call `set_up` with the inputs pickled in `inputs_fd`. Both arguments are file descriptors."""
-    with open(inputs_fd, "rb") as stream:  # `inputs_fd` is a file descriptor, not a path
-        stream.seek(0)
-        return set_up(pickle.load(stream), log)  # noqa: S301  # written by our own controller
+    return set_up(_unpickle(inputs_fd), log)
+
+
+def _unpickle(inputs_fd: int) -> WorkerInputs:
+    with mmap.mmap(inputs_fd, 0, access=mmap.ACCESS_READ) as pickled:  # other processes share the file's offset
+        os.close(inputs_fd)
+        return pickle.loads(pickled)  # noqa: S301  # written by our own controller
+
+
+def _next_setup(log: int, inputs_fd: int) -> WorkerSetup:
+    return _load_setup(_unpickle(inputs_fd), log)
 
 
 def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
-    """Return the worker's main function for `inputs`. `log` is the file descriptor of the log of variable changes.
+    """Return the worker's main function for `inputs`. `log` is the file descriptor of the log of variable changes."""
+    return partial(run_worker, setup=_load_setup(inputs, log), next_setup=_next_setup)
+
+
+def _load_setup(inputs: WorkerInputs, log: int) -> WorkerSetup:
+    """Install the process-wide part of `inputs`, and return the setup.
 
     Optional code is imported here if this run will probably need it: the run's actions, the code that sends modules to
     hosts, asyncssh, PyYAML, and the code that runs plugins. No plugin's own code runs here.
@@ -89,8 +105,8 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     if inputs.has_action_plugins:
         for name in ACTION_PLUGIN_MODULES:
             importlib.import_module(name)
-    setup.fork_server = fork_server_for(lambda: setup)
-    return partial(run_worker, setup=setup)
+    setup.fork_server, setup.run_key = fork_server_for(lambda: setup), inputs.run_key
+    return setup
 
 
 def fork_server_for(setup: Callable[[], WorkerSetup]) -> socket.socket:

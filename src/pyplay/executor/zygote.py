@@ -94,7 +94,7 @@ class Zygote:
         self._end: str | None = None  # a description of how the zygote exited, once it has
 
     def send_setup(self, fds: Sequence[int]) -> None:
-        """Send the file descriptors of the worker inputs to the zygote. Call this once, before the first `fork`.
+        """Send the file descriptors of the worker inputs to the zygote. Call this before a run's first `fork`.
 
         The zygote processes the inputs while the controller continues. If the zygote has died, `fork` reports that.
         """
@@ -215,12 +215,14 @@ _service: _Service | None = None
 
 
 def fork_on_demand(main: Callable[[socket.socket], None]) -> socket.socket:
-    """Return a socket for the workers to inherit. Call this at most once, in the zygote's `set_up`.
+    """Return a socket for the workers to inherit. Call this in the zygote's `set_up`.
 
     When a worker first writes to it, the zygote forks a process that calls `main` with the other end.
+    A later call replaces `main`, and returns the same socket.
     """
     global _service  # noqa: PLW0603  # one for the zygote's process
-    _service = _Service(main)
+    _service = _service or _Service(main)
+    _service.main = main
     return _service.address
 
 

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.executor.spare import SpareWorkers
     from pyplay.executor.zygote import Zygote
     from pyplay.tasks.contract.events import Reporter
 
@@ -115,6 +116,7 @@ class Caller:
         exports_variables: Its output is variables for a program, so what vars plugins decrypt is not masked.
         warnings: Its own warnings, such as those about deprecated options.
         zygote: The process that will fork the workers, if it is already running.
+        spare_workers: Passes the workers of each of its runs to the next. Without it, each run has its own.
         is_pull: It runs a playbook that this machine has pulled for itself.
         is_brief: The default reporter omits the tasks that change nothing, unless the run is verbose.
         live: The output of commands is shown while they run.
@@ -130,6 +132,7 @@ class Caller:
     live: bool = False
     warnings: Sequence[Diagnostic] = ()
     zygote: Zygote | None = None
+    spare_workers: SpareWorkers | None = None
     reporters: Sequence[Reporter] = ()
     settings: Settings | None = None
     on_start: Callable[[str], None] | None = None

@@ -16,7 +16,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.executor.inputs import WorkerInputs
 from pyplay.executor.pool import WorkerPool
-from pyplay.executor.send_inputs import send_inputs
+from pyplay.executor.send_inputs import MAX_BYTES_FOR_SPARE_WORKERS, file_with, pickle_inputs, send_inputs
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -118,16 +118,23 @@ def start_workers(
     codec = ValueCodec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     shared_tasks = SharedTasks(loader.tasks, loader.plays, codec, on_role=project.plugins.add_base_directory)
     is_local = project.settings.executor == "local"
-    # If a plugin has run, the inputs may hold instances of its classes. The early zygote has not loaded those classes,
-    # so a new zygote must be forked.
-    if early_zygote is not None and (project.plugins.may_have_run or not is_local):
+    # If a plugin has run, the inputs may hold instances of its classes. The processes that are running already have not
+    # loaded those classes, so a new zygote must be forked.
+    may_pickle = is_local and not project.plugins.may_have_run
+    # A device's session lives in a worker. So the hosts that delegate to it must share that with each other, and
+    # with the device. For a task that an include loads later, only the first can still be arranged.
+    may_reach_device = partial(_is_delegated_to_device, project)
+    size = 1 if is_local and any(map(may_reach_device, loader.tasks.values())) else None
+    may_share = may_pickle and size is None
+    spare = project.caller.spare_workers
+    waiting = spare and spare.take()
+    pickled = pickle_inputs(inputs, MAX_BYTES_FOR_SPARE_WORKERS) if waiting and may_share else None
+    if waiting and not pickled:
+        waiting.close()
+    if early_zygote is not None and (waiting or not may_pickle):
         early_zygote.close()
         early_zygote = None
     if is_local:
-        # A device's session lives in a worker. So the hosts that delegate to it must share that with each other, and
-        # with the device. For a task that an include loads later, only the first can still be arranged.
-        may_reach_device = partial(_is_delegated_to_device, project)
-        size = 1 if any(map(may_reach_device, loader.tasks.values())) else None
         pool = WorkerPool(
             shared_tasks,
             project.secrets,
@@ -136,17 +143,23 @@ def start_workers(
             relays_secrets=True,
             needs_one_worker=may_reach_device,
         )
-        zygote = send_inputs(inputs, log.fd, early_zygote)
+        if waiting and pickled:
+            start = partial(pool.take_over, waiting, log.fd, file_with(pickled))
+        else:
+            start = partial(pool.start, send_inputs(inputs, log.fd, early_zygote))
     else:
         from pyplay.run.cluster import open_cluster  # noqa: PLC0415  # only on a cluster
 
         pool, zygote = open_cluster(project, inputs, shared_tasks, log.fd, terminal=terminal)
+        start = partial(pool.start, zygote)
+    if spare is not None:
+        pool.join(spare, may_be_kept=may_share, is_preview=project.options.planning)
     gc.freeze()  # freeze + unfreeze moves all objects to the oldest generation, which is rarely scanned
     gc.unfreeze()
     relax_garbage_collection()
     workers = Workers(pool, log)
     try:
-        pool.start(zygote)
+        start()
     except BaseException:
         workers.close()
         raise

@@ -188,7 +188,7 @@ class _Check:
         async with self._access.separate_connections(self._machine) as connections:
             for place in places:
                 try:
-                    await self._start(connections, place)
+                    await self._log_in(connections, place)
                 except BecomeError as error:
                     if not error.no_such_user:
                         return error
@@ -196,8 +196,8 @@ class _Check:
                     return error
         return None
 
-    async def _start(self, connections: Connections, place: Destination) -> None:
-        """Start a Runner at `place`. If the host has just refused a task its password, that answer is used instead."""
+    async def _log_in(self, connections: Connections, place: Destination) -> None:
+        """Log in at `place`. If the host has just refused a task its password, that answer is used instead."""
         has_password = place.connection.password or (place.become and place.become.password)
         if has_password and (visit := self._visits.get(place)):
             error, visit.error = visit.error, None
@@ -208,7 +208,7 @@ class _Check:
         deadline = loop.time() + _RESTART_SECONDS
         while True:
             try:
-                await connections.runner(replace(place, connection=options), self._machine)
+                await connections.log_in(replace(place, connection=options), self._machine)
             except NoAnswer:
                 if loop.time() > deadline:
                     raise

@@ -76,8 +76,7 @@ class Rehearsal(Observer):
         if runs.preparation.reads_other_hosts:
             set_variables((), _Prompts(runs))
         code = set_variables(hosts, self)
-        context = runs.workers().context
-        context.pool.release({*context.inventory.hosts, *hosts})  # the approval may take long
+        runs.workers().session.set_aside()  # the approval may take long
         for play, missing in self._unvisited.items():
             # A failure may have ended the run before some plays.
             if missing and not (code and any(each.address == play for each in self._plays)):

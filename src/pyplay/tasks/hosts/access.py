@@ -122,6 +122,11 @@ class HostAccess:
                 self._separate = None
                 await connections.close()
 
+    def take_over(self, earlier: HostAccess) -> None:
+        """Use the connections that an `earlier` run has set aside."""
+        if earlier._connections is not None:
+            self.connections.take_over(earlier._connections)
+
     def _create_connections(self) -> Connections:
         from pyplay.tasks.hosts.connections import Connections  # noqa: PLC0415
         from pyplay.tasks.hosts.host_keys import host_key_asker  # noqa: PLC0415
@@ -174,6 +179,19 @@ class HostAccess:
             await self._connections.reset(host)
         for ending in endings:
             await ending
+
+    async def set_aside(self) -> None:
+        """Prepare for a pause: end the sessions, and make the connections spare ones."""
+        endings = [sessions.reset() for sessions in (self.sessions, self.cores) if sessions]
+        if self._connections is not None:
+            await self._connections.set_aside()
+        for ending in endings:
+            await ending
+
+    async def close_spare(self) -> None:
+        """Close the spare connections that no task has used."""
+        if self._connections is not None:
+            await self._connections.close_spare()
 
     async def close(self) -> None:
         """Close all Runners and connections."""

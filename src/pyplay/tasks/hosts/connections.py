@@ -7,6 +7,9 @@ silently if they die.
 The *owners* of a connection are the inventory hosts whose tasks have used it. With `delegate_to`, there can be several.
 A connection is closed when none of its owners has a play left.
 
+A *spare* connection has been kept through a pause, such as the wait for approval, or from an earlier run of the same
+command. It may have dropped without notice, so it is tested before its next use.
+
 Concurrent logins are limited (see `login_limiter`), and a login that timed out under load is retried once. A failed
 become is cached instead of being retried for each task, because repeating a wrong password may lock the account.
 """
@@ -31,6 +34,8 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.client import RunnerClient
 
 T = TypeVar("T")
+
+_SPARE_SECONDS = 5.0  # for the Runners of a spare connection to answer. After that, a new login is the better bet
 
 
 class Transport(Protocol):
@@ -66,6 +71,10 @@ class Connections:
         self._interpreter_tasks: dict[str, int] = {}  # the task that reported each host's discovered interpreter
         self._closing: dict[ConnectionOptions, asyncio.Event] = {}
         self._suspect: set[ConnectionOptions] = set()  # connections on which a Runner stopped responding
+        self._spare: set[ConnectionOptions] = set()
+        self._tests: dict[ConnectionOptions, asyncio.Task[None]] = {}  # of the spare connections, while they run
+        self._earlier_transports: list[Transport] = []
+        self._opened_earlier: dict[ConnectionOptions, Transport] = {}  # the connections that those have opened
 
     async def connection(self, options: ConnectionOptions, owner: str) -> Connection:
         """Return an open connection for a task of the inventory host `owner`. Raises HostUnreachable."""
@@ -77,7 +86,7 @@ class Connections:
 
         Raises HostUnreachable, BecomeError, RunnerError.
         """
-        await self._wait_until_closed(destination.connection)
+        await self._wait_until_ready(destination.connection)
         self._owners.setdefault(destination.connection, set()).add(owner)
         become_error = self._become_errors.get(destination)
         if become_error is not None:
@@ -94,6 +103,22 @@ class Connections:
         except BecomeError as error:
             self._become_errors[destination] = error
             raise
+
+    async def log_in(self, destination: Destination, owner: str) -> None:
+        """Log in and become the user of `destination`, without starting a Runner. Raises as `runner` does."""
+        from pyplay.transport.shipping.client import START_TIMEOUT, try_login  # noqa: PLC0415  # imported on first use
+
+        options, become = destination.connection, destination.become
+
+        async def attempt() -> None:
+            connection = await self._open_connection(options, owner)
+            with self._watch.waiting(options.host, limit=(become and become.timeout) or START_TIMEOUT):
+                await try_login(connection, become, options)
+
+        if options.plugin is None:
+            await self._run_limited(attempt)
+        else:  # a plugin's connection may not keep a process. Its client knows how to run a command there
+            await self.runner(destination, owner)
 
     def has_kept(self, destination: Destination) -> bool:
         """Whether `destination` has a Runner that nobody here has closed. It may have died."""
@@ -164,6 +189,31 @@ class Connections:
                 cast("CommandConnection", self._connections[options]).reset_on_close()
         await self._close_connections(list(selected - local))
 
+    async def set_aside(self) -> None:
+        """Make the connections spare ones. Close what cannot be tested later, or could get in the way of a task.
+
+        The latter are the Runners of other users than root and the login user: a script could not delete such a user.
+        """
+        kept = {key for key, starting in self._runners.items() if _may_be_spare(key, starting)}
+        removed = [self._runners.pop(key) for key in self._runners.keys() - kept]
+        self._spare = {key.connection for key in kept}
+        self._forget_become_errors(self._spare)
+        for key in kept:
+            self._runners[key].result().expect_changes()
+        await self._close_connections([options for options in self._owners if options not in self._spare])
+        await asyncio.gather(*(_close_runner(starting) for starting in removed), return_exceptions=True)
+
+    def take_over(self, earlier: Connections) -> None:
+        """Take the spare connections of an `earlier` run. New logins read the keys and the configuration again."""
+        self._connections, self._owners, self._runners = earlier._connections, earlier._owners, earlier._runners
+        self._spare = earlier._spare
+        self._earlier_transports = [earlier._transport, *earlier._earlier_transports]
+        self._opened_earlier = dict.fromkeys(self._connections, earlier._transport) | earlier._opened_earlier
+
+    async def close_spare(self) -> None:
+        """Close the spare connections that no task has used since. A local one has no login that could be outdated."""
+        await self._close_connections([options for options in self._spare if options.kind != "local"])
+
     async def drop(self, options: ConnectionOptions) -> None:
         """Close one connection and the Runners over it."""
         await self._close_connections([options])
@@ -171,7 +221,8 @@ class Connections:
     async def close(self) -> None:
         """Close everything. Runners are closed first, so that they leave nothing behind on the hosts."""
         await self._close_connections(list(self._owners))
-        await self._transport.close()
+        for transport in (self._transport, *self._earlier_transports):
+            await transport.close()
 
     async def _close_connections(self, selected: list[ConnectionOptions]) -> None:
         """Close the `selected` connections and their Runners, and forget their become errors.
@@ -193,19 +244,34 @@ class Connections:
         for closing in already_closing:
             await closing.wait()
 
-    async def _wait_until_closed(self, options: ConnectionOptions) -> None:
-        """Wait for a closing connection to close, so that it is not confused with its replacement."""
+    async def _wait_until_ready(self, options: ConnectionOptions) -> None:
+        """Test a spare connection. Wait for a closing one to close, so that it is not confused with its replacement."""
+        if options in self._spare:
+            self._spare.remove(options)
+            self._tests[options] = asyncio.create_task(self._close_unless_it_answers(options))
+        if options in self._tests:
+            await asyncio.shield(self._tests[options])
         while (closing := self._closing.get(options)) is not None:
             await closing.wait()
 
+    async def _close_unless_it_answers(self, options: ConnectionOptions) -> None:
+        clients = [starting.result() for key, starting in self._runners.items() if key.connection == options]
+        if not all(await asyncio.gather(*(client.answers_within(_SPARE_SECONDS) for client in clients))):
+            await self._close_connections([options])
+        del self._tests[options]
+
     async def _close_now(self, to_close: set[ConnectionOptions]) -> None:
+        self._spare -= to_close
         self._forget_become_errors(to_close)
         runners = [self._runners.pop(key) for key in [key for key in self._runners if key.connection in to_close]]
         await asyncio.gather(*(_close_runner(starting) for starting in runners), return_exceptions=True)
         for options in to_close:
-            self._connections.pop(options, None)
             self._owners.pop(options, None)
-        await asyncio.gather(*(self._transport.release(options) for options in to_close), return_exceptions=True)
+        await asyncio.gather(*map(self._disconnect, to_close), return_exceptions=True)
+
+    def _disconnect(self, options: ConnectionOptions) -> Awaitable[None]:
+        self._connections.pop(options, None)
+        return self._opened_earlier.pop(options, self._transport).release(options)
 
     def _forget_become_errors(self, connections: set[ConnectionOptions]) -> None:
         for destination in [key for key in self._become_errors if key.connection in connections]:
@@ -231,8 +297,7 @@ class Connections:
         self._suspect.discard(options)
         runners = [starting for key, starting in self._runners.items() if key.connection == options]
         if not any(starting.done() and _is_usable(starting) for starting in runners):
-            self._connections.pop(options, None)
-            await self._transport.release(options)
+            await self._disconnect(options)
 
     async def _connect_and_start(self, destination: Destination, owner: str) -> RunnerClient:
         """Start a Runner, reconnecting if the connection has died since the last task."""
@@ -244,13 +309,12 @@ class Connections:
         except HostUnreachable:
             if connection is not existing:
                 raise
-        self._connections.pop(options, None)
-        await self._transport.release(options)
+        await self._disconnect(options)
         return await self._start(await self._open_connection(options, owner), destination)
 
     async def _existing_connection(self, options: ConnectionOptions, owner: str) -> Connection | None:
         """Return the existing live connection, if any, and record that the host `owner` uses it."""
-        await self._wait_until_closed(options)
+        await self._wait_until_ready(options)
         self._owners.setdefault(options, set()).add(owner)
         existing = self._connections.get(options)
         return existing if existing is not None and existing.alive else None
@@ -260,6 +324,8 @@ class Connections:
         existing = await self._existing_connection(options, owner)
         if existing is not None:
             return existing
+        if options in self._opened_earlier:
+            await self._disconnect(options)
         with self._watch.waiting(options.host, limit=max(options.timeout, LOGIN_TIMEOUT)):
             connection = self._connections[options] = await _await_opening(self._transport.open(options), options)
         return connection
@@ -318,6 +384,15 @@ def _is_usable(starting: asyncio.Task[RunnerClient]) -> bool:
 def _is_idle(starting: asyncio.Task[RunnerClient]) -> bool:
     """Whether a Runner is idle, or has failed to start."""
     return starting.result().idle if _is_started(starting) else starting.done()
+
+
+def _may_be_spare(destination: Destination, starting: asyncio.Task[RunnerClient]) -> bool:
+    """Whether a Runner may be kept through a pause."""
+    if not (_is_started(starting) and starting.result().alive and starting.result().idle):
+        return False
+    if destination.connection.plugin is not None or destination.start.has_own_login:
+        return False
+    return destination.become is None or destination.become.user == "root"
 
 
 def _is_same_host(one: ConnectionOptions, other: ConnectionOptions) -> bool:

@@ -90,12 +90,14 @@ class _SentItem:
         return self.running.done() and not self.running.cancelled() and isinstance(self.running.exception(), NotAhead)
 
 
+_pipeline_numbers = count(1)  # a Runner remembers the pipelines that it has blocked, and may outlast a run
+
+
 class LoopGate(TaskGate):
     """The hook (see `tasks.gate`) that sends loop items ahead. One serves a whole worker."""
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
-        self._pipeline_numbers = count(1)
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
         """Run the items of `loop` at once if it asks for that, or else ahead where that is allowed and worthwhile."""
@@ -105,7 +107,7 @@ class LoopGate(TaskGate):
             return ParallelLoop(run, loop).outcomes()
         settings = self._settings
         if settings.send_ahead and len(loop.items) > _SHORT_LOOP_SIZE and may_send_items_ahead(run.task, settings):
-            return _items_ahead(run, loop, Pipeline(next(self._pipeline_numbers), run.task))
+            return _items_ahead(run, loop, Pipeline(next(_pipeline_numbers), run.task))
         return super().items(run, loop)
 
 

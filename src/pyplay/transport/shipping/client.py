@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.transport.connection.base import BecomeOptions, Connection
+    from pyplay.transport.connection.base import BecomeOptions, Connection, ConnectionOptions
     from pyplay.transport.shipping.build import BuiltModule
     from pyplay.transport.shipping.interpreter import Interpreter
     from pyplay.transport.shipping.module_call import Blob
@@ -122,6 +122,8 @@ class RunnerClient:
         self._renewing = asyncio.Lock()
         self._outdated: RunnerSession | None = None  # a Runner that must be replaced before the next call
         self._closing_tasks: set[asyncio.Task[None]] = set()
+        # The Runner compares each call's count of changes with the last one, but each run counts from 0.
+        self._earlier_changes = self._most_changes = 0
 
     @classmethod
     async def start(
@@ -234,8 +236,9 @@ class RunnerClient:
             options["terms"] = terms
             if plain:
                 options["plain_check"] = plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
-        if changes:
+        if changes := changes + self._earlier_changes:
             options["changes"] = changes
+            self._most_changes = max(self._most_changes, changes)
         if keeps_login:
             options["keeps_login"] = True
         if watch:
@@ -274,6 +277,14 @@ class RunnerClient:
     def renew(self) -> None:
         """Make the next call start a new Runner. Running calls finish in the old one."""
         self._outdated = self._session
+
+    def expect_changes(self) -> None:
+        """Make the Runner check its login closely at the next call, as it does after a task's change."""
+        self._earlier_changes = self._most_changes = self._most_changes + 1
+
+    async def answers_within(self, seconds: float) -> bool:
+        """Whether the Runner answers a ping in time."""
+        return self._session is not None and await self._session.answers_within(seconds)
 
     async def close(self) -> None:
         """End the Runner. Calls that still run in it go on to their end."""
@@ -343,6 +354,22 @@ class RunnerClient:
             rest=started.rest,
             limits=self._limits,
         )
+
+
+async def try_login(connection: Connection, become: BecomeOptions | None, options: ConnectionOptions) -> None:
+    """Start a shell where a Runner would start. Raises BecomeError, HostUnreachable and RunnerError."""
+    marker = new_marker()
+    argv = with_arguments(options.shell_executable, "-c", f"echo; echo {marker}")
+    try:
+        started = await start_program(connection, become, argv, marker=marker, timeout=START_TIMEOUT)
+    except NotStarted as error:
+        if hit_process_limit(error.output):
+            raise RunnerError(explain_process_limit(error.output)) from error
+        if error.status is not None and become is None and never_ran(None, error.status):
+            reason = explain_restricted_login(error.status, error.output)
+            raise HostUnreachable(options.host, options.address, reason) from error
+        raise RunnerError(f"the login does not start a shell: {error}") from error
+    started.process.close()
 
 
 async def _close_when_idle(session: RunnerSession) -> None:

@@ -115,6 +115,7 @@ class RunnerSession:
         self._fatal_error: Exception | None = None
         self._interrupted: dict[int, CallStatus] = {}  # the calls that `interrupt` has no answer about yet
         self._all_stopped: asyncio.Event | None = None  # made by `interrupt`
+        self._ping_ended = asyncio.Event()  # all pings have been answered, or never will be
         self.silent = False  # lost because it stopped responding
         self._stderr_tail = bytearray()
         self._loop = asyncio.get_running_loop()
@@ -158,6 +159,15 @@ class RunnerSession:
         if self._fatal_error is None:
             self._heartbeat.probe()
         return seconds
+
+    async def answers_within(self, seconds: float) -> bool:
+        """Whether the Runner answers a ping in time."""
+        if self._fatal_error is None:
+            self._ping_ended.clear()
+            self._ping()
+            with suppress(TimeoutError):
+                await asyncio.wait_for(self._ping_ended.wait(), seconds)
+        return self._fatal_error is None and self._ping_ended.is_set()
 
     async def wait_idle(self) -> None:
         """Wait until every call has been answered, or the Runner is lost."""
@@ -317,6 +327,7 @@ class RunnerSession:
             elif frame.kind == FrameKind.PING and self._unanswered_pings:
                 self._unanswered_pings -= 1
                 if not self._unanswered_pings:  # the Runner has read everything that `interrupt` sent
+                    self._ping_ended.set()
                     for status in self._interrupted.values():
                         status.state = CallState.RUNNING
             elif frame.kind == FrameKind.RENEW and not frame.call:  # it has given up waiting for us, while idle
@@ -433,6 +444,7 @@ class RunnerSession:
         """
         self._fatal_error = self._fatal_error or error
         self._heartbeat.stop()
+        self._ping_ended.set()
         if self._all_stopped is not None:
             self._all_stopped.set()
         if isinstance(error, HostUnreachable) and not isinstance(error, RunnerEnded):
