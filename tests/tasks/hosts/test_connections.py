@@ -28,6 +28,15 @@ class Thing:
     alive: bool = True
     renewals: int = 0
     silent: bool = False
+    idle: bool = True
+    answers: bool = True
+
+    def expect_changes(self) -> None:
+        """A real Runner would check its login closely."""
+
+    async def answers_within(self, _seconds: float) -> bool:
+        await asyncio.sleep(0)
+        return self.answers
 
     def renew(self) -> None:
         self.renewals += 1
@@ -330,4 +339,42 @@ def test_other_errors_are_not_retried_under_load(network: Network) -> None:
             await asyncio.gather(*(connections.runner(to(name), name) for name in "abc"))
 
     network.pause = 0.15
+    work(network, what)
+
+
+async def next_run(earlier: Connections, network: Network) -> Connections:
+    await earlier.set_aside()
+    connections = Connections(network, network.start)
+    connections.take_over(earlier)
+    return connections
+
+
+@pytest.mark.parametrize("answers", [True, False])
+def test_the_next_run_uses_a_spare_connection_only_if_it_answers(network: Network, answers: bool) -> None:
+    later = Network()
+
+    async def what(connections: Connections) -> None:
+        await connections.runner(to("a"), "a")
+        network.started[0].answers = answers
+        connections = await next_run(connections, later)
+        first, second = await asyncio.gather(*(connections.runner(to("a"), "a") for _ in range(2)))
+        assert first is second is (network if answers else later).started[0]
+        assert network.opened[0].alive == answers
+        await connections.close()
+
+    work(network, what)
+    assert not any(thing.alive for each in (network, later) for thing in (*each.opened, *each.started))
+
+
+def test_the_next_run_gets_no_become_error_and_no_runner_of_another_user(network: Network) -> None:
+    async def what(connections: Connections) -> None:
+        await connections.runner(to("a"), "a")
+        await connections.runner(to("a", user="app"), "a")
+        network.trouble.append(BecomeError("sudo", "root", "not allowed"))
+        with pytest.raises(BecomeError):
+            await connections.runner(to("a", user="root"), "a")
+        connections = await next_run(connections, Network())
+        assert [runner.alive for runner in network.started] == [True, False]
+        assert (await connections.runner(to("a", user="root"), "a")).over is network.opened[0]
+
     work(network, what)
