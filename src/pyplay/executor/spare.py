@@ -5,7 +5,7 @@ drops its setup and waits. The next run sends it new inputs, from which it build
 Only the connections remain (`Connections.set_aside`).
 
 A worker that has loaded a plugin does not wait, since the plugin's state cannot be dropped. The next run then starts
-new workers. So does a run whose inputs cannot be pickled.
+new workers. So does a run whose inputs cannot be pickled, or that has another working directory.
 """
 
 from __future__ import annotations

@@ -87,11 +87,17 @@ class Zygote:
             gc.unfreeze()
             theirs.close()
         self._socket, self._forked = ours, False
+        self._directory = _working_directory()
         self._expected: socket.socket | None = None  # our socket to a worker requested in advance
         # Copies of the descriptors that the zygote may not have received yet. macOS can lose a descriptor in transit
         # if the sender closes it.
         self._in_transit: list[int] = []
         self._end: str | None = None  # a description of how the zygote exited, once it has
+
+    @property
+    def is_in_working_directory(self) -> bool:
+        """Whether it and its workers have the controller's working directory, which an apply or rollback may change."""
+        return self._directory == _working_directory()
 
     def send_setup(self, fds: Sequence[int]) -> None:
         """Send the file descriptors of the worker inputs to the zygote. Call this before a run's first `fork`.
@@ -229,6 +235,12 @@ def fork_on_demand(main: Callable[[socket.socket], None]) -> socket.socket:
 def relax_garbage_collection() -> None:
     """Collect garbage seldom, because most of a run's objects stay alive."""
     gc.set_threshold(_GC_THRESHOLD)
+
+
+def _working_directory() -> str:
+    with suppress(OSError):  # it may have been deleted
+        return os.getcwd()  # noqa: PTH109  # importing pathlib takes 3 ms
+    return ""
 
 
 def _socket_pair() -> tuple[socket.socket, socket.socket]:

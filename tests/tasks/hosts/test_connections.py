@@ -350,7 +350,7 @@ async def next_run(earlier: Connections, network: Network) -> Connections:
 
 
 @pytest.mark.parametrize("answers", [True, False])
-def test_the_next_run_uses_a_spare_connection_only_if_it_answers(network: Network, answers: bool) -> None:
+def test_the_next_run_uses_a_spare_connection_only_if_it_answers(network: Network, *, answers: bool) -> None:
     later = Network()
 
     async def what(connections: Connections) -> None:
