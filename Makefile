@@ -130,7 +130,8 @@ bench: $(VENV)/.installed-bench $(VENV)/.collections
 	$(BIN)/python benchmarks/report.py
 
 bench-full: $(VENV)/.installed-bench $(VENV)/.rivals $(VENV)/.collections
-	$(BIN)/python benchmarks/run.py --collections $(VENV)/collections --ansible $(VENV)/ansible/bin --rivals $(VENV)/rivals/bin
+	$(BIN)/python benchmarks/run.py --collections $(VENV)/collections --ansible $(VENV)/ansible/bin --rivals $(VENV)/rivals/bin \
+		--rust $(VENV)/rust/bin
 	$(BIN)/python benchmarks/report.py
 
 # Your own playbooks: ROLES is their directory. They change the hosts of INVENTORY.
@@ -203,4 +204,6 @@ $(VENV)/.rivals: $(VENV)/.created
 	$(VENV)/ansible/bin/python -m pip install --quiet --disable-pip-version-check ansible-core
 	$(RIVALS_PYTHON) -m venv $(VENV)/rivals
 	$(VENV)/rivals/bin/python -m pip install --quiet --disable-pip-version-check ansible-core mitogen pyinfra
+	$(RIVALS_PYTHON) -m venv $(VENV)/rust
+	$(VENV)/rust/bin/python -m pip install --quiet --disable-pip-version-check ansible-core-rs
 	touch $@

@@ -52,6 +52,7 @@ class Field:
     core: Path | None  # of ansible-playbook
     rivals: Path | None  # of ansible-playbook with Mitogen, and of pyinfra
     collections: Path | None = None  # holds community.general and community.crypto
+    rust: Path | None = None  # of the program `ansible` of ansible-core-rs
 
     def over_ssh(
         self, playbook: Path, count: int, *words: str, floor: str = "", far: bool = False, rivals: str = ""
@@ -62,6 +63,8 @@ class Field:
         calls["pyplay"] = by.pyplay(playbook, inventory, forks, *words)
         if self.core and "core" in rivals:
             calls["ansible-core"] = by.ansible(self.core, playbook, inventory, forks, *words)
+        if self.rust and "rust" in rivals:
+            calls["ansible-core-rs"] = by.ansible_rs(self.rust, playbook, inventory, forks, *words)
         if self.rivals and "mitogen" in rivals:
             calls["mitogen"] = by.mitogen(self.rivals, playbook, inventory, forks, *words)
         if self.rivals and "pyinfra" in rivals:
@@ -123,7 +126,7 @@ def thirty_tasks(field: Field) -> Iterator[Workload]:
     playbook = DIRECTORY / "w1" / "site.yml"
     for count in (1, 10):
         done, where = files_done(field.hosts, count, FILES), f"{count} host{'s' * (count > 1)}"
-        warm = field.over_ssh(playbook, count, floor="w1", rivals="core mitogen pyinfra")
+        warm = field.over_ssh(playbook, count, floor="w1", rivals="core rust mitogen pyinfra")
         yield Workload(f"w1-warm@{count}", f"W1, 30 tasks, warm, {where}", warm, done)
         if count == 10:
             ten_times = generate.repeated(field.directory, DIRECTORY / "w1", 10)

@@ -57,6 +57,16 @@ def mitogen(programs: Path, playbook: Path, inventory: Path, forks: int, *words:
     return Call(base.command, {**base.environment, **strategy})
 
 
+def ansible_rs(programs: Path, playbook: Path, inventory: Path, forks: int, *words: str) -> Call:
+    """Return the call of ansible-core-rs. It ignores a group's connection variables, so each host gets a copy."""
+    hosts, variables = inventory.read_text().split("\n\n", 1)
+    shared = " ".join(line for line in variables.splitlines()[1:] if " " not in line)
+    own = inventory.with_stem(f"{inventory.stem}-rs")
+    own.write_text("".join(f"{line} {shared}\n" for line in hosts.splitlines()))
+    base = ansible(programs, playbook, own, forks, *words)
+    return Call([f"{programs}/ansible", "playbook", *base.command[1:]], {"ANSIBLE_PIPELINING": "1"})
+
+
 def pyinfra(programs: Path, deploy: Path, hosts: Hosts, count: int, *, far: bool = False) -> Call:
     """Return the call of pyinfra; its inventory is written beside the hosts'."""
     names = [f"bench{n:04}" for n in range(count)]

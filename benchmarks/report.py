@@ -24,8 +24,14 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 ROOT = Path(__file__).parent.parent
-ORDER = ("floor", "pyplay", "baseline", "pyinfra", "mitogen", "ansible-core")
-TOOLS = {"pyplay": "pyplay", "pyinfra": "pyinfra", "mitogen": "Mitogen", "ansible-core": "ansible-core"}
+ORDER = ("floor", "pyplay", "baseline", "ansible-core-rs", "pyinfra", "mitogen", "ansible-core")
+TOOLS = {
+    "pyplay": "pyplay",
+    "ansible-core-rs": "ansible-core-rs",
+    "pyinfra": "pyinfra",
+    "mitogen": "Mitogen",
+    "ansible-core": "ansible-core",
+}
 COMPARED = {"30 tasks, 1 host": "w1-warm@1", "30 tasks, 10 hosts": "w1-warm@10", "`ping`, 500 hosts": "w4@500"}
 CHARTED = ("30 tasks, 1 host", "30 tasks, 10 hosts")
 PLANNED = {

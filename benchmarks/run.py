@@ -1,8 +1,10 @@
 """Measure pyplay against the floor, and optionally against its rivals, on the same hosts.
 
-    python benchmarks/run.py [--only w1-warm@10 …] [--runs 5] [--ansible BIN] [--rivals BIN] [--baseline PYTHON]
+    python benchmarks/run.py [--only w1-warm@10 …] [--runs 5] [--ansible BIN] [--rivals BIN] [--rust BIN]
+                             [--baseline PYTHON]
 
 `--ansible` is the directory of ansible-playbook. `--rivals` is that of pyinfra and of ansible-playbook with Mitogen.
+`--rust` is that of ansible-core-rs.
 Without them, the rivals keep their previous figures, together with the floor's time from that day.
 `--baseline` is the Python of another installation of pyplay, such as the last release, which then runs in every round.
 
@@ -96,6 +98,8 @@ def versions(options: argparse.Namespace) -> dict[str, str]:
     by_rival = {}
     if options.ansible:
         by_rival["ansible-core"] = by.version_of(options.ansible / "ansible-playbook", "--version")
+    if options.rust:
+        by_rival["ansible-core-rs"] = by.version_of(options.rust / "ansible", "--version")
     if options.rivals:
         by_rival["pyinfra"] = by.version_of(options.rivals / "pyinfra", "--version")
         ask = "import mitogen; print('.'.join(map(str, mitogen.__version__)))"
@@ -111,6 +115,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--ansible", type=Path, help="directory of ansible-playbook")
     parser.add_argument("--rivals", type=Path, help="directory of ansible-playbook with Mitogen, and of pyinfra")
+    parser.add_argument("--rust", type=Path, help="directory of the program `ansible` of ansible-core-rs")
     parser.add_argument("--baseline", type=Path, help="the Python of another installation of pyplay")
     parser.add_argument("--collections", type=Path, help="where community.general and community.crypto are, for W13")
     parser.add_argument("--python", default="/usr/bin/python3", help="the hosts' interpreter")
@@ -127,7 +132,8 @@ def main() -> None:
         sshd(Path(name), FLEET[-1], options.python) as hosts,
     ):
         tables = {"forks": lambda: forks(hosts), "growth": lambda: growth(hosts, Path(name))}
-        groups = grouped(workloads(Field(hosts, Path(name), options.ansible, options.rivals, options.collections)))
+        field = Field(hosts, Path(name), options.ansible, options.rivals, options.collections, options.rust)
+        groups = grouped(workloads(field))
         known = [*(workload.name for group in groups for workload in group), *tables]
         if unknown := set(options.only or ()).difference(known):
             parser.error(f"there is no {', '.join(sorted(unknown))}; known are {', '.join(known)}")
