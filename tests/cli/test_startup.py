@@ -138,9 +138,9 @@ from pyplay.cli.main import main
 from pyplay.executor import worker
 
 def telling(run):
-    def told(channel, setup):
+    def told(channel, **options):
         before = set(sys.modules)
-        run(channel, setup)
+        run(channel, **options)
         os.write(2, " ".join({"loaded", *sys.modules} - before).encode() + b"\\n")
     return told
 

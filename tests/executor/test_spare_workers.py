@@ -60,8 +60,9 @@ def test_a_command_starts_one_runner_on_each_host(pyplay: Any) -> None:
 
 def test_a_host_that_is_first_used_after_a_change_gets_a_new_login(pyplay: Any) -> None:
     def check(hosts: Any, _: Any) -> None:
+        pyplay.environ["PYPLAY_LEDGER"] = "never"  # it would know both as one machine, and compare them at the start
         succeed(pyplay, "apply", "--on-lockout", "ignore")
-        assert take_counts(hosts[1]) == (2, 2)
+        assert list(map(take_counts, hosts)) == [(1, 1), (2, 2)]
 
     on_hosts(pyplay, [play(COPY, hosts="e1"), play(COPY, hosts="e2")], check, 2)
 
