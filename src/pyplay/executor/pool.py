@@ -413,7 +413,8 @@ class WorkerPool:
         self._workers[self._workers.index(worker)] = self._fork()
 
     def _forget(self, worker: _Worker) -> None:
-        self._selector.unregister(worker.handle.socket)
+        with suppress(KeyError):  # Ctrl-C may have interrupted `_leave_workers_to`
+            self._selector.unregister(worker.handle.socket)
         worker.handle.socket.close()
 
     def _reap(self, worker: _Worker) -> str:

@@ -10,6 +10,7 @@ new workers. So does a run whose inputs cannot be pickled, or that has another w
 
 from __future__ import annotations
 
+import select
 import socket
 import time
 from contextlib import suppress
@@ -30,6 +31,14 @@ class WaitingWorkers(NamedTuple):
     handles: Sequence[WorkerHandle]
     indexes: dict[str, int]
     host_counts: list[int]
+
+    @property
+    def are_usable(self) -> bool:
+        """Whether all of them are still alive, and have the controller's working directory."""
+        poll = select.poll()
+        for handle in self.handles:
+            poll.register(handle.socket, select.POLLIN)  # a waiting worker sends nothing but end-of-file
+        return not poll.poll(0) and self.zygote.is_in_working_directory
 
     def send_setup(self, fds: Sequence[int]) -> None:
         """Send the inputs of the next run, as `Zygote.send_setup` does. The pool notices if a worker has died."""

@@ -128,9 +128,8 @@ def start_workers(
     may_share = may_pickle and size is None
     spare = project.caller.spare_workers
     waiting = spare and spare.take()
-    pickled = None
-    if waiting and may_share and waiting.zygote.is_in_working_directory:
-        pickled = pickle_inputs(inputs, MAX_BYTES_FOR_SPARE_WORKERS)
+    reuses = waiting and may_share and waiting.are_usable
+    pickled = pickle_inputs(inputs, MAX_BYTES_FOR_SPARE_WORKERS) if reuses else None
     if waiting and not pickled:
         waiting.close()
     if early_zygote is not None and (waiting or not may_pickle):

@@ -378,3 +378,17 @@ def test_the_next_run_gets_no_become_error_and_no_runner_of_another_user(network
         assert (await connections.runner(to("a", user="root"), "a")).over is network.opened[0]
 
     work(network, what)
+
+
+def test_a_login_closes_the_spare_logins_of_other_users_to_its_host(network: Network) -> None:
+    def login(host: str, user: str) -> Destination:
+        return Destination(connection=ConnectionOptions(host=host, address=host, user=user))
+
+    async def what(connections: Connections) -> None:
+        for host in ("a", "b"):
+            await connections.runner(login(host, "deploy"), host)
+        await connections.set_aside()
+        await connections.runner(login("a", "root"), "a")
+        assert [connection.alive for connection in network.opened] == [False, True, True]
+
+    work(network, what)

@@ -246,13 +246,20 @@ class Connections:
 
     async def _wait_until_ready(self, options: ConnectionOptions) -> None:
         """Test a spare connection. Wait for a closing one to close, so that it is not confused with its replacement."""
+        is_first_use = options in self._spare or options not in self._connections
         if options in self._spare:
             self._spare.remove(options)
             self._tests[options] = asyncio.create_task(self._close_unless_it_answers(options))
+        if is_first_use and (others := self._spare_logins_of_other_users(options)):
+            await self._close_connections(others)
         if options in self._tests:
             await asyncio.shield(self._tests[options])
         while (closing := self._closing.get(options)) is not None:
             await closing.wait()
+
+    def _spare_logins_of_other_users(self, options: ConnectionOptions) -> list[ConnectionOptions]:
+        """Return the spare connections that would keep a call with `options` from deleting their user."""
+        return [other for other in self._spare if other.user != options.user and _is_same_host(other, options)]
 
     async def _close_unless_it_answers(self, options: ConnectionOptions) -> None:
         clients = [starting.result() for key, starting in self._runners.items() if key.connection == options]
