@@ -163,7 +163,7 @@ async def _work(
                     if isinstance(message, Define):
                         setup.definitions.append(bytes(payload))
                     if not await worker.take(message):
-                        waits = message.may_wait and worker.can_wait
+                        waits = cast("CloseDown", message).may_wait and worker.can_wait
                         await worker.close(keeps_connections=waits)
                         await outbox.close(WAITING if waits else b"")
                         return access if waits else None
