@@ -110,6 +110,7 @@ def confirm(
     hide = partial(mask_value, mask=project.secrets.mask)
     document = orphans_document(orphans, hide, partial(diff_text, safe=str), shows_private=project.shows_private_text)
     document |= host_groups(by_scope(removals), project.inventory, hide)
+    document["is_undo"] = operation == "undo"
     write_removals(console.output, document, has_causes=True)
     if project.secret_files.has_hidden:
         console.output.line(HOW_TO_REVEAL)
@@ -117,6 +118,8 @@ def confirm(
         console.output.line(line)
     has_only_unknown_hosts = remover.unknown_hosts and not removals
     idle = "not possible, because the hosts are not in the inventory" if has_only_unknown_hosts else "nothing to do"
+    if removals:  # those that the preview does not list
+        idle = "only the ledger to update"
     totals = totals_text(document) or (f"only {other_work} to run" if other_work else idle)
     if refusal:
         console.output.line(refusal)

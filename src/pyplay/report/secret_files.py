@@ -27,7 +27,10 @@ if TYPE_CHECKING:
 HAD_SECRET = "_had_secret"  # noqa: S105  # a key
 """The key with which a plan marks the diff of such a file, for its apply."""
 
-HOW_TO_REVEAL = "Old text of files with secrets is hidden. To see it on your own terminal, set PYPLAY_DIFF_REVEAL=1."
+HOW_TO_REVEAL = (
+    "Some file content is hidden, because a task with a secret, `no_log` or `diff: false` may have written it. "
+    "To see it on your own terminal, set PYPLAY_DIFF_REVEAL=1."
+)
 
 _KEY_HEADER = re.compile(r"BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?")
 _BASE64 = re.compile(r"[A-Za-z0-9+/]{32}")
@@ -72,15 +75,16 @@ class SecretFiles:
         from pyplay.ledger.observed_files import ObservedFiles  # noqa: PLC0415
         from pyplay.ledger.prefetch import each_scope  # noqa: PLC0415
         from pyplay.ledger.secret_runs import content_claims, unread_files  # noqa: PLC0415
+        from pyplay.ledger.selection import Entries  # noqa: PLC0415
 
         new_scopes = set(scopes) - self.scopes_read
         # Tasks may name a file by another path than its entry. By the digest of their arguments, which are read last:
         unread_calls: dict[str, object] = {}  # the digest of what pyplay wrote
         secret_calls: set[str] = set()
-        for scope, view in each_scope(ledger, new_scopes, kinds=[SECRET_RUNS, OBSERVED]):
+        for scope, view in each_scope(ledger, new_scopes, Entries.WITHOUT_MEMBERS, kinds=[SECRET_RUNS, OBSERVED]):
             self.add_old_secrets(ledger)
             self.add(ObservedFiles(view, scope).secret_paths)
-            entries = view.entries(scope).values()
+            entries = view.entries_without_members(scope).values()
             for entry in unread_files(view, scope, entries):
                 written = (entry.attributes or {}).get("content")
                 self._unread[entry.key.identity] = unread_calls[content_claims(entry)[-1].arguments] = written

@@ -50,20 +50,29 @@ def matches_pattern(text: str, pattern: str) -> bool:
     return fnmatchcase(text, pattern.replace("[", "[[]").replace("?", "[?]").replace(r"\*", "[*]"))
 
 
-def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> Iterator[LedgerEntry]:
+def matching_entries(
+    ledger: Ledger, patterns: Sequence[str], stack: str | None = None, *, with_members: bool = True
+) -> Iterator[LedgerEntry]:
     """Yield the entries that match `patterns` and `stack`, sorted by key. Scopes that cannot match are not read."""
     prefixes = [pattern.partition("*")[0] for pattern in patterns] or [""]
     for scope in ledger.scopes(stack):
         if any(prefix.startswith(f"{scope}:") or scope.startswith(prefix) for prefix in prefixes):
-            entries = sorted(ledger.entries(scope).values(), key=lambda entry: entry.shown)
+            stored = ledger.entries(scope) if with_members else ledger.entries_without_members(scope)
+            entries = sorted(stored.values(), key=lambda entry: entry.shown)
             yield from (entry for entry in entries if matches(entry, patterns, stack))
 
 
 def as_stored(ledger: Ledger, pattern: str) -> str:
-    """Return `pattern` with digests for the loop items that it names, if the ledger hides those."""
-    has_address = "data:" in pattern  # only the key of a `data` resource has one
-    forms = spellings(pattern, ledger.codec.item_digest) if has_address else [pattern]
-    if len(forms) == 1:
+    """Return `pattern` in the form of the ledger's keys.
+
+    An absolute path stands for that path on any host, or else for its lines and blocks. Loop items become digests, if
+    the ledger hides them.
+    """
+    if pattern.startswith("/"):
+        forms = [pattern, f"*:path:{pattern}", f"*:part:{pattern}", f"*:part:{pattern}#*"]
+    elif "data:" in pattern:  # only the key of a `data` resource has an address
+        forms = spellings(pattern, ledger.codec.item_digest)
+    else:
         return pattern
     return next((form for form in forms if any(matching_entries(ledger, [form]))), pattern)
 

@@ -28,6 +28,7 @@ from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.selection import Entries
 from pyplay.plan.model.basis import compare_with_ledger
 from pyplay.plan.model.overview import Overview
 from pyplay.plan.model.read_only_tasks import declaration_warnings
@@ -290,7 +291,8 @@ class _LedgerPlanning:
 
     def _refuse_protected(self, plan: Plan, replaced: Collection[str]) -> None:
         """Stop if a task would remove a resource that `prevent_destroy` protects."""
-        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else self._ledger.entries(scope), self._stack))
+        entries_of = self._ledger.entries_without_members
+        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else entries_of(scope), self._stack))
 
 
 def _overwrites(call: Call, resource: Resource) -> bool:
@@ -328,7 +330,7 @@ class OtherStacks:
             for stack, content in contents.items():
                 if content == our_content:
                     continue
-                what = "a file" if entry.key.kind == "path" else "a part of a file"
+                what = "a file" if entry.key.kind == "path" else "a line or block of a file"
                 message = f"'{step.name}' overwrites {what} that {stack} writes with different content"
                 hint = "the playbooks overwrite each other's changes; manage the file in only one of them"
                 self._warn("file-of-two-stacks", message, hint)
@@ -339,8 +341,8 @@ class OtherStacks:
         entries = self._ledger.find(list(steps)) if steps else {}
         # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
         unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
-        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}):
-            entries |= {key: entry for key, entry in view.entries(scope).items() if key in steps}
+        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}, Entries.WITHOUT_MEMBERS):
+            entries |= {key: entry for key, entry in view.entries_without_members(scope).items() if key in steps}
         for key, entry in entries.items():
             if any(claim.stack != self._stack for claim in entry.claims):
                 yield from ((step, entry) for step in steps[key].values())
@@ -397,5 +399,5 @@ def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnos
     replaced = {key_of(host, step, resource) for host, step, _ in plan.replacements for resource in step.managed}
     unmet = [address for address in keys if keys[address].isdisjoint(replaced)]
     for address in unmet:
-        hint = "the resource no longer exists, or its task is skipped, undecided or not selected"
+        hint = "the resource no longer exists, or its task is skipped, not selected, or known only after apply"
         yield Diagnostic("not-replaced", f"--replace '{address}' has no effect", help=hint, severity=Severity.WARNING)
