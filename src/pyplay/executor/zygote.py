@@ -87,14 +87,20 @@ class Zygote:
             gc.unfreeze()
             theirs.close()
         self._socket, self._forked = ours, False
+        self._directory = _working_directory()
         self._expected: socket.socket | None = None  # our socket to a worker requested in advance
         # Copies of the descriptors that the zygote may not have received yet. macOS can lose a descriptor in transit
         # if the sender closes it.
         self._in_transit: list[int] = []
         self._end: str | None = None  # a description of how the zygote exited, once it has
 
+    @property
+    def is_in_working_directory(self) -> bool:
+        """Whether it and its workers have the controller's working directory, which an apply or rollback may change."""
+        return self._directory == _working_directory()
+
     def send_setup(self, fds: Sequence[int]) -> None:
-        """Send the file descriptors of the worker inputs to the zygote. Call this once, before the first `fork`.
+        """Send the file descriptors of the worker inputs to the zygote. Call this before a run's first `fork`.
 
         The zygote processes the inputs while the controller continues. If the zygote has died, `fork` reports that.
         """
@@ -215,18 +221,26 @@ _service: _Service | None = None
 
 
 def fork_on_demand(main: Callable[[socket.socket], None]) -> socket.socket:
-    """Return a socket for the workers to inherit. Call this at most once, in the zygote's `set_up`.
+    """Return a socket for the workers to inherit. Call this in the zygote's `set_up`.
 
     When a worker first writes to it, the zygote forks a process that calls `main` with the other end.
+    A later call replaces `main`, and returns the same socket.
     """
     global _service  # noqa: PLW0603  # one for the zygote's process
-    _service = _Service(main)
+    _service = _service or _Service(main)
+    _service.main = main
     return _service.address
 
 
 def relax_garbage_collection() -> None:
     """Collect garbage seldom, because most of a run's objects stay alive."""
     gc.set_threshold(_GC_THRESHOLD)
+
+
+def _working_directory() -> str:
+    with suppress(OSError):  # it may have been deleted
+        return os.getcwd()  # noqa: PTH109  # importing pathlib takes 3 ms
+    return ""
 
 
 def _socket_pair() -> tuple[socket.socket, socket.socket]:
