@@ -194,3 +194,14 @@ def test_a_host_whose_comparison_is_lost_with_its_worker_is_not_applied(pyplay):
     pyplay.write({"crash": ""})
     done = pyplay("apply", "saved")
     assert (done.code, "died or disconnected" in done.out, list(pyplay.root.glob("web.*"))) == (6, True, []), done
+
+
+def test_a_plan_without_work_still_lets_a_quiet_command_cause_a_change(pyplay):
+    tasks = [
+        {"shell": "touch flag", "changed_when": False},
+        {"stat": {"path": "flag"}, "register": "flag"},
+        {"copy": {"dest": "out", "content": "x"}, "when": "flag.stat.exists"},
+    ]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+    done = pyplay("apply", "site.yml", "--auto-approve")
+    assert (done.code, (pyplay.root / "out").exists()) == (0, True), done.out

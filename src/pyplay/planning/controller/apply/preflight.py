@@ -63,8 +63,7 @@ class FirstCheck:
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting: dict[str, set[str]] = {}
         identified = plan.ledger.machines.keys() - {CONTROLLER} if plan.ledger and options.is_saved else set[str]()
-        # A new plan without work has not waited for approval, and cannot leave a host half changed.
-        for name, host in planned_hosts(plan) if options.is_saved or plan.has_work else ():
+        for name, host in planned_hosts(plan):
             probed = (step for step in host.steps if _is_probed(step) or (step.scope or name) in identified)
             self._waiting[name] = {step.scope or name for step in probed}
         self._waiting_ids: set[str] = set()  # the ids of those machines
