@@ -79,6 +79,28 @@ def everywhere(text):
     return dict.fromkeys("abc", text)
 
 
+def test_a_resource_whose_prune_was_undone_is_still_reverted(site):
+    good = site.apply("one")
+    site.apply("two", "-e", '{"extras": ["new"]}')
+    site.apply("three", "--prune", "-e", '{"extras": []}')
+    site.run("undo", "last", "--auto-approve")
+    assert "a.new" in site.files
+    site.rollback(good)
+    assert site.files == everywhere("one")
+
+
+def test_a_release_stays_until_its_link_is_switched(site):
+    tasks = """
+        - {name: Probe, shell: "! test -L {{ f }}-current || test -e {{ f }}-current/../lib"}
+        - {file: {path: "{{ f }}-{{ release }}/{{ item }}", state: directory}, loop: [public, lib]}
+        - {file: {src: "{{ f }}-{{ release }}/public", dest: "{{ f }}-current", state: link}}
+    """.strip()
+    site.apply("one", "-e", "release=1", "--limit", "a", more=tasks)
+    site.apply("two", "-e", "release=2", "--limit", "a", more=tasks)
+    site.rollback()
+    assert ((site.top / "a-current").resolve(), (site.top / "a-2").exists()) == (site.top / "a-1/public", False)
+
+
 def test_a_release_that_failed_in_batch_two_is_reverted_while_each_host_is_drained(site):
     good = site.apply("one")
     assert "pyplay undo" in site.said.out

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -18,7 +19,7 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.text import Trusted
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import Block
-from pyplay.ledger.model import Ownership
+from pyplay.ledger.model import Key, Ownership
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.removals import Disposition, Removal, by_machine
 from pyplay.plan.model.reports import key_of
@@ -44,7 +45,7 @@ from pyplay.scheduler.gather import inherited_fields
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Plan, Step
@@ -108,7 +109,7 @@ class Reverts:
         removals = remover.spare_replicated(removals, lambda: schedule, plan)
         removals = self._newer.completed(probe(remover, removals, diff=project.options.diff))
         removals = with_handlers(project, {name: host.plays for name, host in hosts.items()}, removals)
-        removals = self._with_plays(plan, schedule, with_actions(removals))
+        removals = self._with_plays(plan, schedule, with_actions(removals), planned)
         dropped = self._dropped_actions(planned, project)
         files = remaining_files(self._ledger, self._target.run.stack, planned.hosts, removals, lambda _: False)
         left = self._remaining_lines([*not_undone(removals), *dropped])
@@ -168,7 +169,9 @@ class Reverts:
             keeps_content = removal.key.kind == "path" and "content" not in left
             yield replace(removal, former={**applied, **left}, kept=() if keeps_content else removal.kept)
 
-    def _with_plays(self, plan: Plan, schedule: Schedule, removals: Sequence[Removal]) -> list[Removal]:
+    def _with_plays(
+        self, plan: Plan, schedule: Schedule, removals: Sequence[Removal], planned: _Planned
+    ) -> list[Removal]:
         """Give each of `removals` the play in whose batch it is made: its own, unless it waits for a later one."""
         plays: dict[Key, str] = {}
         changing = [removal for removal in removals if removal.changes]
@@ -180,6 +183,7 @@ class Reverts:
         self.late = read_by_handlers(changing) | {
             each.key for each in changing if each.key.kind in _IN_USE_UNTIL_RESTART and not each.former
         }
+        self.late.update(self._behind_links(changing, planned))
         for group in by_machine(changing).values():
             order = plan.hosts[group[0].claim.host].plays if group[0].claim.host in plan.hosts else ()
             for play in reversed(order):
@@ -194,6 +198,21 @@ class Reverts:
                             if is_late:
                                 self.late.add(key)
         return [replace(removal, rolling_play=plays.get(removal.key, "")) for removal in removals]
+
+    def _behind_links(self, removals: Sequence[Removal], planned: _Planned) -> Iterator[Key]:
+        """Yield what stays in use until the revision switches one of its links, as a release behind `current` does."""
+        deleted = {each.key for each in removals if each.disposition is Disposition.REMOVE}
+        scopes = {key.scope for key in deleted}
+        paths = [key for key in planned.resources if key.kind == "path" and key.scope in scopes]
+        in_use: set[tuple[str, str]] = set()  # by scope: the links' targets, and the deleted directories around them
+        for key, link in self._ledger.find(paths).items():
+            if link.link_target is not None:
+                target, *parents = _at_and_above(link.link_target.identity)
+                around = (path for path in parents if Key(key.scope, "path", path) in deleted)
+                in_use.update((key.scope, path) for path in (target, *around))
+        for key in deleted if in_use else ():
+            if any((key.scope, path) in in_use for path in _at_and_above(key.id.file)):
+                yield key
 
     def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
         """Yield `removals` with what the ledger says of their past. A prune checks that, and an undo restores it."""
@@ -260,6 +279,10 @@ def _unsure(step: Step) -> Step:
 
 def _has_protection_rule(entry: LedgerEntry) -> bool:
     return any(RULE in claim.lifecycle for claim in entry.claims)
+
+
+def _at_and_above(path: str) -> list[str]:
+    return [path, *map(str, PurePosixPath(path).parents)]
 
 
 def _is_in(claim: Claim, play: str) -> bool:

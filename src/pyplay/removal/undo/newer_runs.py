@@ -36,7 +36,7 @@ class NewerRuns(RunUndo):
 
     def __init__(self, ledger: Ledger, runs: Sequence[RunRecord], baselines: Mapping[str, str]) -> None:
         self.names = [run.name for run in runs if run.name > min(baselines.values())]
-        changes = list(self._records(ledger, baselines))
+        changes = _without_undone_removals(ledger, list(self._records(ledger, baselines)))
         super().__init__(ledger, self.names[0], changes)
         actions = (each.entry for each in changes if each.entry.key.kind == ACTION)
         self._counts = Counter(
@@ -90,6 +90,17 @@ class NewerRuns(RunUndo):
         if entry.key in self.attribute_only:
             return replace(entry, attributes=removal.former) if removal.changes else entry
         return super().entry_after_undo(entry, removal)
+
+
+def _without_undone_removals(ledger: Ledger, changes: Sequence[ChangeRecord]) -> list[ChangeRecord]:
+    """Return `changes` without each removal that is a resource's last change, if an undo has restored its claims."""
+    last = {record.entry.key: record for record in changes_among(changes)}
+    removals = {key: record for key, record in last.items() if record.is_removal}
+    undone: set[int] = set()
+    for key, entry in ledger.find(removals).items():
+        if {claim.claimant for claim in removals[key].entry.last_claims} <= {claim.claimant for claim in entry.claims}:
+            undone.add(id(removals[key]))
+    return [record for record in changes if id(record) not in undone]
 
 
 def _may_be_added(changes: Sequence[ChangeRecord]) -> bool:
