@@ -96,7 +96,8 @@ def test_a_rollback_accepts_only_its_own_changes(pyplay, etc):
 
 
 def state(content, mode=0o644):
-    return FileState(0o100000, mode, 0, 0, content)
+    """With a leading `?`, the file has that content, but could not be read."""
+    return FileState(0o100000, mode, 0, 0, "" if content.startswith("?") else content, content.removeprefix("?"))
 
 
 @pytest.mark.parametrize(
@@ -110,10 +111,11 @@ def state(content, mode=0o644):
         (state("a"), [None], None, state("a")),
         (None, [state("hand")], state("hand and task"), None),
         (state("a"), [], state("b"), state("a")),
-        (state("a"), [state("?1")], state("?1"), state("a")),
-        (state("a"), [state("?1"), state("hand")], state("hand"), state("a")),
-        (state("a"), [state("?1"), state("a")], state("b"), state("b")),
-        (state("?1"), [state("a")], state("a"), state("a")),
+        (state("a"), [state("?a")], state("?a"), state("a")),
+        (state("a"), [state("?hand"), state("hand")], state("hand"), state("a")),
+        (state("a"), [state("?a"), state("a")], state("b"), state("b")),
+        (state("?a"), [state("a")], state("a"), state("a")),
+        (state("?a"), [state("hand")], state("hand"), state("?a")),
     ],
 )
 def test_a_baseline_follows_a_run_only_where_the_run_found_it_intact(expected, found, left, following):

@@ -75,7 +75,7 @@ def test_drift_lists_hot_fixes_and_counts_the_files_of_packages(lab):
     write(lab, {"name": "Shop", "copy": {"dest": "/etc/cron.d/shop", "content": "# shop\n"}}, hosts="h1")
     run(lab, "apply", "site.yml", "--auto-approve")
     lab.exec("h1", "apt-get install -y demo=2.0", check=True)
-    assert "    ~ 1 file that packages have installed or upgraded\n\nNo drift" in run(lab, "drift", "--strict")
+    assert "    ~ 1 file changed to what a package installs; -v lists them\n\nNo drift" in run(lab, "drift", "--strict")
 
     fixes = "echo '* * * * * true' | crontab -; echo >>/root/.ssh/authorized_keys; touch /etc/cron.d/stray"
     lab.exec("h1", f"{fixes}; echo >>/etc/demo.conf; touch /etc/ld.so.cache~", check=True)
@@ -105,3 +105,15 @@ def test_the_files_of_a_task_that_changed_accounts_or_packages_are_not_restored(
     for name in "account", "package":
         assert f"the {name} database" in run(lab, "undo", "last", "--auto-approve", "--restore-files", name, code=2)
     assert lab.exec("h3", SNAPSHOT) == applied
+
+
+@pytest.mark.usefixtures("hosts")
+def test_a_playbook_without_root_causes_no_unmanaged_change_and_accepts_none(lab):
+    write(lab, {"copy": {"dest": "/etc/shop", "content": "x"}}, hosts="h1")
+    run(lab, "apply", "site.yml", "--auto-approve")
+    lab.exec("h1", "echo >>/etc/sudoers; echo '* * * * * true' | crontab -", check=True)
+    write(lab, {"cron": {"name": "mine", "job": "true"}}, hosts="h1", become=False)
+    for command in "apply", "destroy":
+        run(lab, command, "site.yml", "--stack", "user", "--auto-approve")
+        changes = json.loads(run(lab, "drift", "--json"))["hosts"]["h1"]["unmanaged"]
+        assert sorted(each["path"] for each in changes) == ["/etc/sudoers", "/var/spool/cron/crontabs/root"]

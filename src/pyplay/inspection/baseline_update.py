@@ -29,6 +29,9 @@ if TYPE_CHECKING:
     Routes = Mapping[str, Sequence[JsonObject]]  # by machine
 
 
+_SPOOLS = ("/var/spool/cron", "/var/spool/cron/crontabs")
+
+
 def headers_of(ledger: Ledger, machines: Iterable[str]) -> dict[str, Header | None]:
     """Return the header of the baseline of each of `machines` that has ever answered."""
     names = list(machines)
@@ -41,6 +44,7 @@ class BaselineUpdate:
 
     Attributes:
         earlier: By machine, the scans from before the run's changes. A later one is root's.
+        crontabs: By machine, the users whose crontabs the run has changed. A user can write one, but not scan it.
     """
 
     def __init__(self, settings: Settings, ledger: Ledger) -> None:
@@ -48,6 +52,7 @@ class BaselineUpdate:
         self._ledger = ledger
         self._headers: dict[str, Header | None] = {}
         self.earlier: defaultdict[str, list[Scan]] = defaultdict(list)
+        self.crontabs: defaultdict[str, set[str]] = defaultdict(set)
 
     def load(self, machines: Iterable[str]) -> None:
         """Read together what the ledger has about `machines`, unless that has been done."""
@@ -97,7 +102,11 @@ class BaselineUpdate:
                 yield from ((machine, phrase) for phrase in (*each.problems(), *each.warnings()))
 
     def _is_unchanged(self, header: Header | None, machine: str, scan: Scan) -> bool:
-        if header is None or not set(self._settings.watched_directories) <= set(header.watched):
+        if (
+            header is None
+            or machine in self.crontabs
+            or not set(self._settings.watched_directories) <= set(header.watched)
+        ):
             return False
         reports = {each.report for each in self.earlier.get(machine, ())}
         return reports == {scan.report} and (header.is_root or not becomes_root(scan.route))
@@ -122,6 +131,10 @@ class BaselineUpdate:
                 earlier = [each for each in self.earlier.get(machine, ()) if is_proven(known, each.identity)]
                 manifests = [each.contents(view.codec).manifest for each in earlier]
                 baseline = baseline.after_run(manifests, now, partial(self._managed_fields, machine))
+                # The baseline omits a crontab that was not seen, until root scans the machine again.
+                written = (f"{directory}/{user}" for directory in _SPOOLS for user in self.crontabs.get(machine, ()))
+                unseen = [path for path in written if baseline.covers(path) and not (now.covers(path) or is_root)]
+                baseline = baseline._replace(closed=(*baseline.closed, *unseen))
             transaction.put.extend(storing(view, machine, header, baseline))
         return transaction
 

@@ -80,10 +80,10 @@ class MachineReport:
                 self._not_probed.append(resource | is_done._asdict())
         if answer.scan or answer.unwatched:
             problems = [*answer.unwatched, *(() if answer.has_baseline or accepts else [_NO_BASELINE])]
-            self._watched = {"unmanaged": [], "from_packages": 0, "unwatched": problems, "warnings": answer.warnings}
+            self._watched = {"unmanaged": [], "from_packages": [], "unwatched": problems, "warnings": answer.warnings}
 
-    def add_unmanaged(self, changes: Sequence[_Resource], packaged: int) -> None:
-        """Add the unmanaged `changes`, and the number of changed files that are as packages have installed them."""
+    def add_unmanaged(self, changes: Sequence[_Resource], packaged: Sequence[str]) -> None:
+        """Add the unmanaged `changes`, and the changed files that are as packages have installed them."""
         self._watched |= {"unmanaged": changes, "from_packages": packaged}
 
     def add_record(self, record: HostRecord) -> None:
@@ -186,7 +186,7 @@ def masked(project: Project, document: dict[str, Any]) -> dict[str, Any]:
                 resource["reason"] = hide(resource["reason"])
         for change in host_report.get("unmanaged", ()):
             change.update({name: hide(change[name]) for name in ("path", "written_by", "beside")})
-        for name in host_report.keys() & {"unwatched", "warnings"}:
+        for name in host_report.keys() & {"from_packages", "unwatched", "warnings"}:
             host_report[name] = hide(host_report[name])
         for resource in host_report["drifted"]:
             resource["diff"] = _shown_diff(project, resource["diff"])

@@ -12,7 +12,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PyplayError, RunnerError
 from pyplay.calls.examine import Terms, examine
 from pyplay.calls.protocol import observing_call
-from pyplay.ledger.baselines import UNREADABLE, FileState, Manifest
+from pyplay.ledger.baselines import FileState, Manifest
 from pyplay.tasks.file_watch import FileWatch
 
 if TYPE_CHECKING:
@@ -115,16 +115,16 @@ class Scan(NamedTuple):
             roots, closed, missing, too_large = (
                 tuple(map(str, report[name])) for name in ("roots", "closed", "missing", "too_large")
             )
-            files = {path: _file_state(codec, *fields) for path, fields in report["files"].items()}
+            files = {path: _file_state(codec, fields) for path, fields in report["files"].items()}
             return Contents(Manifest(roots, closed, files), report["is_root"] is True, missing, too_large)
         except (zlib.error, ValueError, TypeError, LookupError, AttributeError, OverflowError, RecursionError) as error:
             raise RunnerError(_INVALID) from error
 
 
-def _file_state(codec: RowCodec, mode: int, owner: int, group: int, digest: str) -> FileState:
-    mark = UNREADABLE if digest.startswith(UNREADABLE) else ""
-    content = digest and mark + codec.short_digest(digest.encode())
-    return FileState(stat.S_IFMT(mode), stat.S_IMODE(mode), int(owner), int(group), content)
+def _file_state(codec: RowCodec, fields: Any) -> FileState:
+    mode, owner, group, digest, version = fields
+    content = digest and codec.short_digest(digest.encode())
+    return FileState(stat.S_IFMT(mode), stat.S_IMODE(mode), int(owner), int(group), content, str(version))
 
 
 @dataclass(frozen=True, slots=True)

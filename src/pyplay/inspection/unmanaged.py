@@ -19,7 +19,7 @@ from pyplay.ledger.baselines import managed_fields
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
-    from pyplay.ledger.baselines import Manifest
+    from pyplay.ledger.baselines import FileState, Manifest
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.observed_files import ObservedFile
     from pyplay.tasks.actions.base import Remote
@@ -44,7 +44,9 @@ async def find_changes(remote: Remote, baseline: Manifest, now: Manifest, ignore
     differences = dict(baseline.differences(now))
     parents = {posixpath.dirname(path) for path in differences}
     changes: list[FileChange] = []
-    for path, fields in sorted(differences.items()):
+    # Links come last. Installing one package adds dozens, such as those in /etc/alternatives.
+    links = {path for path in differences if (now.files.get(path) or baseline.files[path]).type == stat.S_IFLNK}
+    for path, fields in sorted(differences.items(), key=lambda pair: (pair[0] in links, pair[0])):
         change = "created" if path not in baseline.files else "changed" if path in now.files else "deleted"
         # A new or deleted directory goes without saying if its members are listed.
         if not is_ignored(path) and (change == "changed" or path not in parents):
@@ -53,10 +55,16 @@ async def find_changes(remote: Remote, baseline: Manifest, now: Manifest, ignore
     candidates = [
         path
         for path, change, fields, _ in changes
-        if change == "created" or (fields == ["content"] and now.files[path].type == stat.S_IFREG)
+        if (change == "created" and not _is_open_to_all(now.files[path]))
+        or (fields == ["content"] and now.files[path].type == stat.S_IFREG)
     ]
     packaged = await _packaged(remote, candidates) if candidates else ()
     return [change._replace(is_packaged=change.path in packaged) for change in changes]
+
+
+def _is_open_to_all(state: FileState) -> bool:
+    """Whether every user may write to a file or directory, which no package allows in /etc."""
+    return state.type != stat.S_IFLNK and bool(state.mode & stat.S_IWOTH)
 
 
 async def _packaged(remote: Remote, paths: Sequence[str]) -> Collection[str]:
@@ -73,8 +81,8 @@ def describe_changes(
     entries: Iterable[LedgerEntry],
     drifted: Collection[str],
     observed: Mapping[str, ObservedFile],
-) -> tuple[list[dict[str, Any]], int]:
-    """Return the unmanaged ones among `changes`, the most suspicious first, and the number of those from packages.
+) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return the unmanaged ones among `changes`, the most suspicious first, and the paths of those from packages.
 
     `entries` are those of the machine. The files in `drifted` are already listed as drift.
     """
@@ -85,14 +93,14 @@ def describe_changes(
     hidden = {entry.key.id.file for entry in managed if entry.is_hidden}
     hidden.update(path for path, file in observed.items() if file.is_hidden)
     described: list[dict[str, Any]] = []
-    packaged = 0
+    packaged: list[str] = []
     for path, change, all_fields, is_packaged in changes:
         covered = managed_fields(paths.get(path))
         fields = [name for name in all_fields if name not in covered]
         if path in drifted or not fields or ("type" in all_fields and "type" in covered):
             continue
         if is_packaged and path not in observed:
-            packaged += 1
+            packaged.append(path)
             continue
         neighbour = neighbours.get(posixpath.dirname(path)) if change == "created" else None
         is_hidden = any(f"{path}/".startswith(f"{secret}/") for secret in hidden)

@@ -25,26 +25,26 @@ if TYPE_CHECKING:
 
 KINDS = (MACHINE, BASELINE, BASELINE_FILES)
 """The kinds of the documents from which a baseline is read."""
-UNREADABLE = "?"
+_ACCESS = ("type", "mode", "owner", "group")
 
 
 class FileState(NamedTuple):
-    """A file, directory or link. `content` is a keyed digest of a file's content or a link's target."""
+    """A file, directory or link.
+
+    `content` is a keyed digest of a file's content or a link's target. It is empty if the file could not be read, which
+    is then compared by its `version`: its size and modification time.
+    """
 
     type: int
     mode: int
     owner: int
     group: int
     content: str
-
-    @property
-    def is_unread(self) -> bool:
-        """Whether `content` stands only for the size and time of a file that its reader could not read."""
-        return self.content.startswith(UNREADABLE)
+    version: str
 
 
 class Manifest(NamedTuple):
-    """The `files` at and below `roots`. The members of the `closed` directories, which end in a slash, are unknown."""
+    """The `files` at and below `roots`. Paths that start with one of `closed`, such as `/etc/ssl/`, are unknown."""
 
     roots: tuple[str, ...]
     closed: tuple[str, ...]
@@ -58,7 +58,7 @@ class Manifest(NamedTuple):
     def differences(self, other: Manifest) -> Iterator[tuple[str, Sequence[str]]]:
         """Yield each path that differs in `other`, with its changed fields. A created or deleted one has a new type."""
         for path in self._unequal_paths(other):
-            names = _known_differences(self.files.get(path), other.files.get(path))
+            names = _differences(self.files.get(path), other.files.get(path))
             if names and self.covers(path) and other.covers(path):
                 yield path, names
 
@@ -85,13 +85,13 @@ class Manifest(NamedTuple):
             found = [manifest.files.get(path) for manifest in earlier if manifest.covers(path)]
             if any("type" in _differences(each, state) for each in found):
                 continue
-            edited = set(_known_differences(expected, state))
+            edited = set(_differences(expected, state))
             edited.intersection_update(*(_differences(expected, each) for each in found))
             if edited:
                 edited.difference_update(managed_fields(path))
             if state is not None and expected is not None and "type" not in edited:
-                if state.is_unread and not expected.is_unread:  # a user who reads less has made this run
-                    edited.add("content")
+                if "content" in edited or (not state.content and state.version == expected.version):
+                    edited.update(("content", "version"))
                 following.files[path] = state._replace(**{name: getattr(expected, name) for name in edited})
             elif edited and expected is None:
                 del following.files[path]
@@ -103,13 +103,9 @@ class Manifest(NamedTuple):
 def _differences(old: FileState | None, new: FileState | None) -> Sequence[str]:
     if old is None or new is None:
         return () if old is new else ("type",)
-    return [name for name, before, after in zip(FileState._fields, old, new, strict=True) if before != after]
-
-
-def _known_differences(old: FileState | None, new: FileState | None) -> Sequence[str]:
-    """Return the `_differences`, without the content if it was read on one side only."""
-    is_comparable = old is None or new is None or old.is_unread == new.is_unread
-    return [name for name in _differences(old, new) if is_comparable or name != "content"]
+    has_same_content = old.content == new.content if old.content and new.content else old.version == new.version
+    names = [name for name in _ACCESS if getattr(old, name) != getattr(new, name)]
+    return names if has_same_content else [*names, "content"]
 
 
 def managed_fields(entry: LedgerEntry | None) -> set[str]:

@@ -366,7 +366,7 @@ class Manifest:
     """A request for the state of all entries. It is answered when its call ends.
 
     The report is compressed JSON, with the lists of a `Scan`, `is_root`, and the `files`. Those map each path to its
-    mode, owner, group and digest.
+    mode, owner, group, digest and version. The version of a file is its size and modification time.
     """
 
     def __init__(self, request: dict) -> None:
@@ -379,23 +379,20 @@ class Manifest:
         for path, entry in scan.entries.items():
             if entry.digest is None:
                 entry.digest = _digest(path, entry)
-            files[path] = entry.status.st_mode, entry.status.st_uid, entry.status.st_gid, entry.digest
+            status = entry.status
+            version = "%d %d" % (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else ""
+            files[path] = status.st_mode, status.st_uid, status.st_gid, entry.digest, version
         report = {name: getattr(scan, name) for name in ("roots", "missing", "too_large", "closed")}
         return zlib.compress(json_text.write(dict(report, files=files, is_root=os.geteuid() == 0)).encode(), 1)
 
 
 def _digest(path: str, entry: Entry) -> str:
-    """Return the digest of a file's content or a link's target. For an unreadable file, it is `?` and metadata."""
+    """Return the digest of a file's content or a link's target, or "" if that is too large or cannot be read."""
     import hashlib  # noqa: PLC0415  # most Runners make no manifest
 
     status, data = entry.status, entry.data
-    if data is None and stat.S_ISREG(status.st_mode):
-        if status.st_size > MAX_BYTES:
-            data = b"%d %d" % (status.st_size, status.st_mtime_ns)
-        else:  # the scan may have had no room for it
-            data = _content(None, path, status)
-        if data is None:
-            return "?%d %d" % (status.st_size, status.st_mtime_ns)
+    if data is None and stat.S_ISREG(status.st_mode) and status.st_size <= MAX_BYTES:
+        data = _content(None, path, status)  # the scan may have had no room for it
     return "" if data is None else hashlib.sha256(data).hexdigest()[:20]
 
 

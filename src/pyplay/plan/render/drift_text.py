@@ -90,8 +90,10 @@ def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: b
     yield from _first_of(
         list(map(_unmanaged_line, result.get("unmanaged", ()))), "unmanaged changes", lists_all=lists_all
     )
-    if count := result.get("from_packages"):
-        yield title("~", f"{pluralize(count, 'file')} that packages have installed or upgraded", "")
+    if packaged := result.get("from_packages"):
+        hint = "" if lists_all else "; -v lists them"
+        yield title("~", f"{pluralize(len(packaged), 'file')} changed to what a package installs{hint}", "")
+        yield from map(detail, packaged if lists_all else ())
     for problem in (*result.get("unwatched", ()), *result.get("warnings", ())):
         yield title("?", problem, "warn")
 

@@ -223,6 +223,8 @@ class LastReading:
             return
         if not (self._refreshes or resource.changes):
             return
+        if key.kind == "cron" and resource.changes:
+            self.baselines.crontabs[key.scope].add(key.id.file)
         if not resource.endpoint:
             self._own[key.scope].add(report)
         if not report.claim.implied:
@@ -264,6 +266,8 @@ class LastReading:
             self.baselines.earlier[machine] += earlier
         for key in (removal.key for removal in removals):
             self._has_acted = True
+            if key.kind == "cron":
+                self.baselines.crontabs[key.scope].add(key.id.file)
             if key.kind in ("path", "acl", "patch") or kind_of(key.kind).is_part:
                 self._own[key.scope].add_removed(key.id.file)
         readers = self._readers(lambda machine: guard is None or guard.may_read(machine))
