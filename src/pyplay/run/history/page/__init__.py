@@ -15,6 +15,7 @@ from importlib.resources import files
 from string import Template
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.resources.model import kind_name
 from pyplay.run.history.status_text import hosts_by_worst_state, not_started_lines, notes, table_lines
 from pyplay.run.history.text import LOCKED, show_lines
 
@@ -83,7 +84,11 @@ def _compact(run: Document) -> Document:
         extra = {key: result[key] for key in ("note", "predicted", "failure", "diff") if key in result}
         extra |= {"note": LOCKED} if result.get("locked") else {}
         extra["resources"] = [
-            [item["kind"], item["name"], "" if item["host"] == result["host"] else item["host"]]
+            [
+                kind_name(item["kind"], item["name"]),
+                item["name"],
+                "" if item["host"] == result["host"] else item["host"],
+            ]
             for item in result.get("resources", ())
         ]
         return [
