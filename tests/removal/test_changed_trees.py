@@ -1,6 +1,7 @@
 """A later task changes the files of a checkout or an archive. That is no drift, and an undo takes both back."""
 
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -268,6 +269,7 @@ def test_the_undo_of_a_second_release_does_not_bring_out_its_defaults(pyplay, ap
     planned = apply(*tasks)
     undone = pyplay(*UNDO)
     assert "later tasks' edits to" in planned
+    assert not re.search(r"(archive|tree) .*reverts drift", planned), planned
     assert (undone.code, main(), "force=no" in undone.out) == (2, configured, False), undone.out
     assert (drift := pyplay("drift")).code == 0, drift.out
 

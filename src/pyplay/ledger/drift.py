@@ -185,7 +185,9 @@ def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: b
     reading = Reading.of(entry)
     # The last apply has ended with differences from the task's result, or with the task still wanting a change.
     changes_in_every_run = entry.override or reading.is_altered or reading.is_unmet
-    if changes_in_every_run and not entry.accepted:
+    # An archive's state says only that source and destination differ, and not which of them has changed.
+    is_relative = kind_of(entry.key.kind).saves_nothing and resource.before is not None
+    if (changes_in_every_run or is_relative) and not entry.accepted:
         return "" if same_arguments else "wanted"
     before = resource.before or {}
     after = resource.after or {}
