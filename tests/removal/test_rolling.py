@@ -286,6 +286,18 @@ def test_nothing_is_undone_if_a_handler_lacks_a_variable(site, tasks, word, prob
     assert site.contents() == "2--"
 
 
+def test_nothing_is_undone_if_the_environment_of_a_handler_lacks_a_variable(site):
+    environment = {"PATH": "{{ ansible_env.PATH }}", "UNIT": "{{ unit }}"}
+    handlers = [{"name": "Restart", "shell": "echo $UNIT", "environment": environment}]
+    site.write(rolling(hosts="a", serial=None, pre_tasks=None, post_tasks=None, handlers=handlers))
+    for version in "12":
+        site.run(*APPLY, "-e", f"version={version} unit=app")
+    site.run(*UNDO, "--run-handlers", code=2)
+    assert ("'Restart' needs the variable 'unit'" in site.out, site.contents()) == (True, "2--")
+    site.run(*UNDO, "--run-handlers", "-e", "unit=app")
+    assert site.contents() == "1--"
+
+
 def test_a_check_that_fails_on_the_broken_host_does_not_block_the_undo(site):
     ask = ASK | {"command": "grep 1 a.main", "check_mode": False}
     handlers = [{"name": "Restart", "shell": "echo {{ answer.stdout }} >>events"}]

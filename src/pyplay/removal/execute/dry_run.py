@@ -153,10 +153,10 @@ class Rehearsal(Observer):
         for task in tasks:
             if names := self._undefined(host, last_flush, (name for name in task.undefined if name not in known)):
                 # A variable may also come from a module's facts, or be set only after the rollback.
-                is_doubtful = (
-                    may_be_set or names[0].startswith("ansible_") or names[0] in self._runs.preparation.variables
-                )
-                (self.warnings if is_doubtful else self.errors)[self._lacks(f"'{task.label}'", names[0])].append(host)
+                later = self._runs.preparation.variables
+                certain = [name for name in names if not (may_be_set or name.startswith("ansible_") or name in later)]
+                problem = self._lacks(f"'{task.label}'", (certain or names)[0])
+                (self.errors if certain else self.warnings)[problem].append(host)
                 return
             known.update(task.sets)
             may_be_set |= task.may_set_any

@@ -110,6 +110,8 @@ class Profiles(dict[Task, Profile]):
                 follow(
                     text, member, reads, always_rendered=always_rendered and (task.loop is None or text is task.loop)
                 )
+            for text in templates_in(member.environment if member.kind is TaskKind.HANDLER else ()):
+                follow(text, member, reads, always_rendered=always_rendered and task.loop is None)
             for text in filter(may_be_evaluated, _expressions(member)):
                 is_first_condition = (
                     bool(task.when) and text is task.when[0] and not task.ignore_errors and task.loop is None
