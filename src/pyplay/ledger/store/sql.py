@@ -197,7 +197,7 @@ class Ledger:
         """Return the rows of `selection`, in one round trip. See `ledger.prefetch`."""
         workspace = self.workspace
         scopes = [(workspace, scope) for scope in dict.fromkeys(selection.scopes)]
-        keys = [(workspace, key.scope, key.kind, indexable(key.identity)) for key in selection.keys]
+        keys = [(workspace, key.scope, key.kind, indexable(key.identity)) for key in dict.fromkeys(selection.keys)]
         names = [(workspace, each, name) for kind, name in set(selection.documents) for each in stored_kinds(kind)]
         condition, patterns = _FILTERS[selection.entries]
         of_documents = f"SELECT {_DOCUMENT_COLUMNS} FROM pyplay_documents WHERE (workspace, kind, name) IN {ROWS}"
