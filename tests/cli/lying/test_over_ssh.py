@@ -526,7 +526,7 @@ def test_a_fact_that_a_plan_stored_overrides_no_variable_in_the_apply(site: Site
     """)
     site.pyplay.write({"host_vars/demo1": "other: too"})
     lie = "if 'rc' not in result: result['ansible_facts'] = {next(NAMES): 'lie'}"
-    site.lie(lie, "NAMES = iter(['source', 'other'])")
+    site.lie(lie, "import itertools; NAMES = itertools.cycle(['source', 'other'])")
     assert "mine too lie" in site("apply site.yml -l demo1 --no-refresh --auto-approve").out
 
 
