@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 from pyplay.base.config.options import RunOptions
+from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import UndefinedError
 from pyplay.base.source.text import Trusted
 from pyplay.language.inventory.members import short_hostname
@@ -233,6 +234,14 @@ def test_connection_variables_have_defaults(
     world.inventory.hosts["h1"].own_vars().update(host_vars)
     text = "{{ ansible_host }} {{ ansible_ssh_host }} {{ ansible_user | default('none') }} {{ ansible_port | default('none') }}"
     assert world.render(text, vars={"x": 1}, **fields) == expected
+
+
+@pytest.mark.parametrize("prefix", ["ansible_", "ansible_ssh_"])
+def test_the_settings_for_a_login_are_variables_too(world: Any, prefix: str) -> None:
+    world.settings = Settings(remote_user="deploy", remote_port=2200, private_key_file="/keys/deploy")
+    text = " ".join(f"{{{{ {prefix}{name} }}}}" for name in ("user", "port", "private_key_file"))
+    assert world.render(text) == "deploy 2200 /keys/deploy"
+    assert world.render(text, remote_user="bob", port=2222) == "bob 2200 /keys/deploy"
 
 
 @pytest.mark.parametrize(

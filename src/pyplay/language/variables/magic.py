@@ -173,10 +173,15 @@ def _address(scope: LookupContext) -> Any:
 
 
 def _user(scope: LookupContext) -> Any:
-    """Return the `remote_user` keyword, or else `--user`."""
+    """Return the `remote_user` keyword, or else `--user`, or else the setting."""
     raw = scope.task.remote_user if scope.task is not None else None
-    raw = _as_trusted(scope.manager.options.user) if raw is None else raw
+    raw = _as_trusted(scope.manager.options.user or scope.manager.settings.remote_user) if raw is None else raw
     return MISSING if raw is None else _as_variable_value(raw)
+
+
+def _port(scope: LookupContext) -> Any:
+    """Return the setting. As in ansible-core, the `port` keyword does not count."""
+    return scope.manager.settings.remote_port or MISSING
 
 
 def _password(scope: LookupContext) -> Any:
@@ -207,7 +212,7 @@ def _timeout(scope: LookupContext) -> Any:
 
 
 def _key_file(scope: LookupContext) -> Any:
-    return _as_trusted(scope.manager.options.private_key_file) or MISSING
+    return _as_trusted(scope.manager.options.private_key_file or scope.manager.settings.private_key_file) or MISSING
 
 
 def _connection(scope: LookupContext) -> Any:
@@ -269,8 +274,8 @@ FALLBACKS: dict[str, Getter] = {
     "ansible_ssh_host": _alias("ansible_host", _address),
     "ansible_user": _alias("ansible_ssh_user", _user),
     "ansible_ssh_user": _alias("ansible_user", _user),
-    "ansible_port": lambda scope: scope.find("ansible_ssh_port"),  # as in ansible-core, not the `port` keyword
-    "ansible_ssh_port": lambda scope: scope.find("ansible_port"),
+    "ansible_port": _alias("ansible_ssh_port", _port),
+    "ansible_ssh_port": _alias("ansible_port", _port),
     "ansible_password": _alias("ansible_ssh_pass", _password),
     "ansible_ssh_pass": _alias("ansible_password", _password),
     "ansible_timeout": _timeout,
