@@ -86,6 +86,12 @@ def test_an_apply_does_not_count_what_is_only_reported_as_changed(pyplay):
 
 
 @pytest.mark.long
+def test_an_apply_counts_the_same_actions_as_its_plan(pyplay):
+    shown = apply(pyplay, {"command": "touch a", "changed_when": False}, {"command": "touch b"})
+    assert ("Plan for 1 host: 1 action." in shown, "Applied: 1 action." in shown) == (True, True), shown
+
+
+@pytest.mark.long
 def test_a_plain_run_warns_if_it_changes_a_recorded_stack(pyplay):
     def warns(name, content):
         write(pyplay, {"copy": {"dest": name + ".conf", "content": content}}, {"command": "true"}, name=name)

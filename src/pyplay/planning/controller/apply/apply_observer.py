@@ -366,7 +366,9 @@ class ApplyObserver(Observer):
         if is_failed_trigger:
             self.failed_actions += 1
         if step.replacement is None:
-            if _is_performed_action(task, result, step) or is_failed_trigger:
+            planned = self._approvals.own_steps(result.host, step.address, step.item)
+            is_counted = result.changed or not any(each.harmless for each in planned)  # as in the plan's totals
+            if (is_counted and _is_performed_action(task, result, step)) or is_failed_trigger:
                 self.actions += 1
         elif step.replacement.removes_first:
             self.actions += step.replacement.actions
