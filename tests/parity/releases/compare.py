@@ -139,7 +139,7 @@ class Releases:
         """Compare the applies of a project, and then both plans of what the old release has applied."""
         ends = []
         for command in (self._new_command, self.old_command):
-            (code, _, files), output = outcome(command, made, *APPLY)
+            (code, _, files), output = outcome(command, made, *APPLY, "-v")  # which lists every task
             ends.append(_statuses(code, output) | {"files": files})
         known = _work(self.old_command, made)  # first, since the new release may convert the ledger
         news = _work(self._new_command, made) - known
