@@ -1,4 +1,4 @@
 """pyplay: an agentless configuration manager that runs Ansible playbooks."""
 
-VERSION = "0.10.0"
+VERSION = "0.11.0"
 """The build reads the version from here."""

@@ -10,6 +10,7 @@ import subprocess
 from contextlib import closing
 
 import pytest
+from packaging.version import Version
 from stored_data import ARCHIVES, VAULT, StoredData, can_mount
 
 pytestmark = [
@@ -17,7 +18,7 @@ pytestmark = [
     pytest.mark.sample(8),
     pytest.mark.skipif(not can_mount(), reason="needs mount namespaces"),
 ]
-RELEASES = sorted(path.name.removesuffix(".tar.gz") for path in ARCHIVES.glob("*.tar.gz"))
+RELEASES = sorted((path.name.removesuffix(".tar.gz") for path in ARCHIVES.glob("*.tar.gz")), key=Version)
 
 
 @pytest.fixture(params=RELEASES)
@@ -112,6 +113,16 @@ def test_undo_restores_former_contents(ledger) -> None:
     ledger.run("site", "undo", "last", "--auto-approve")
     assert (ledger.read("host/motd"), ledger.read("host/hosts")) == ("original\n", "localhost\n")
     assert not (ledger.root / "host/app").exists()
+
+
+@pytest.mark.parametrize("release", RELEASES[RELEASES.index("0.10.0") :])
+def test_a_rollback_returns_to_a_stored_revision(release, tmp_path) -> None:
+    data = StoredData.unpacked(release, tmp_path)
+    before = data.read("host/app/app.conf")
+    data.run("site", "apply", "site.yml", "-e", "port=81", "--auto-approve")
+    assert data.read("host/app/app.conf") != before
+    data.run("site", "rollback", "--auto-approve")
+    assert data.read("host/app/app.conf") == before
 
 
 def test_a_saved_plan_is_shown(data) -> None:
