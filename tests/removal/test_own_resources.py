@@ -102,18 +102,19 @@ def test_each_item_of_a_list_is_removed_by_itself_if_the_task_has_created_it(pyp
 
 
 @pytest.mark.parametrize("command", [("destroy", "site.yml"), ("undo", "last"), ()], ids=["destroy", "undo", "prune"])
-def test_a_file_that_a_command_has_created_gets_no_wider_mode(pyplay, run, prune, command):
-    (pyplay.root / "etc/old").touch()
-    (pyplay.root / "etc/old").chmod(0o644)
-    paths = ["etc/key", "one/key", "two/key", "etc/old"]
+def test_a_file_that_a_command_has_written_gets_no_wider_mode(pyplay, run, prune, command):
+    paths = ["etc/key", "one/key", "two/key", "etc/old", "two/old", "etc/untouched"]
+    for path in paths[3:]:
+        (pyplay.root / path).touch()
+        (pyplay.root / path).chmod(0o644)
     prune(
         {"name": "Watched", "shell": "umask 022; echo key | tee ROOT/etc/key >ROOT/etc/old"},
         {"name": "Named", "shell": {"cmd": "umask 022; echo key >ROOT/one/key", "creates": "ROOT/one/key"}},
-        {"name": "Unseen", "shell": "umask 022; cd ROOT/two; echo key >key"},
+        {"name": "Unseen", "shell": "umask 022; cd ROOT/two; echo key | tee key >old"},
         {"file": {"path": "ROOT/{{ item }}", "mode": "0600"}, "loop": paths},
     )
     text = run(*command, code=2 * ("undo" in command)) if command else prune()
-    assert [(pyplay.root / path).stat().st_mode & 0o777 for path in paths] == [0o600, 0o600, 0o600, 0o644], text
+    assert [(pyplay.root / path).stat().st_mode & 0o777 for path in paths] == [0o600] * 5 + [0o644], text
 
 
 @pytest.mark.parametrize("destroys", [False, True])

@@ -127,12 +127,16 @@ def _declared_attributes(entry: LedgerEntry, resource: Resource) -> set[str]:
 
 
 def _without_declared(entry: LedgerEntry, resource: Resource, declared: Collection[str]) -> Attributes | None:
-    """Return the original state of `entry`, in which each value that was the playbook's own follows the change."""
+    """Return the original state of `entry`, in which each value that was the playbook's own follows the change.
+
+    A text that is to be restored keeps its own owner and mode, since it may be a secret.
+    """
     original, recorded, after = entry.original, entry.attributes or {}, resource.after or {}
     if original is None:
         return None
     followed = {name: after[name] for name in declared if name in after and original.get(name) == recorded[name]}
-    return {**original, **followed}
+    restores_text = {**original, **followed}.get("content") != {**recorded, **after}.get("content")
+    return original if restores_text and entry.key.kind == "path" else {**original, **followed}
 
 
 def _secret_names(entry: LedgerEntry, resource: Resource) -> tuple[str, ...]:

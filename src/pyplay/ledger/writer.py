@@ -45,7 +45,7 @@ from pyplay.ledger.model import (
 )
 from pyplay.ledger.observed_files import record_of_observation, reveals_secret_path, with_secret_paths
 from pyplay.ledger.prefetch import prefetched
-from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
+from pyplay.ledger.resources.kept import FOUND, has_lost_original, merge_undo_data, with_references, without_secrets
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
@@ -267,10 +267,12 @@ class Writer:
         older = self._read_undo_data(entry.kept, transaction)
         # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
         is_unreadable = (entry.kept and not older) or has_lost_original(older)
-        if resource.kept and entry.ownership is not Ownership.OBSERVED and not is_unreadable:
-            newer = resource.kept
-            if previous is not None and entry.ownership is Ownership.ADOPTED:
-                newer = undo_data_without_drift(previous, resource, older)
+        newer = resource.kept
+        if entry.ownership is Ownership.OBSERVED:  # no prune reverts this change, but it may revert a later one
+            newer = {name: value for name, value in newer.items() if name == FOUND}
+        elif newer and previous is not None and entry.ownership is Ownership.ADOPTED:
+            newer = undo_data_without_drift(previous, resource, older)
+        if newer and not is_unreadable:
             merged = merge_undo_data(older, newer)
             entry = replace(entry, kept=store_undo_data(codec, merged, entry.secret, transaction))
 

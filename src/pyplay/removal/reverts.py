@@ -160,14 +160,16 @@ class Reverts:
         """Yield `removal`, reduced to the attributes that the revision's tasks would leave as they are, if any."""
         former, applied = removal.entry.original or {}, removal.entry.attributes or {}
         left = {name: value for name, value in former.items() if applied.get(name, value) != value}
-        for each in wanted:
+        is_whole = (removal.key.scope, removal.key.id.file) in self._newer.protected
+        for each in () if is_whole else wanted:
             after, before = each.after or {}, each.before or {}
             own = {*each.unknown, *(each.wanted or ()), *(name for name in after if after[name] != before.get(name))}
             left = {name: value for name, value in left.items() if name not in own and each.after is not None}
         if left:
             self._newer.attribute_only.add(removal.key)
             keeps_content = removal.key.kind == "path" and "content" not in left
-            yield replace(removal, former={**applied, **left}, kept=() if keeps_content else removal.kept)
+            kept = () if keeps_content and not is_whole else removal.kept
+            yield replace(removal, former={**applied, **left}, kept=kept)
 
     def _with_plays(
         self, plan: Plan, schedule: Schedule, removals: Sequence[Removal], planned: _Planned

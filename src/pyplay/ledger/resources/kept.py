@@ -7,6 +7,8 @@ and only the host decodes it again. The keys are:
   original value may have been changed by hand.
 - `content`: the file's previous content, packed. False if it was too large, or had already been overwritten by hand.
 - `written`: the digest of the content that pyplay last wrote to the file.
+- `found`: a file as it was before the change, or before that of its part. It has the fields of `FOUND_FIELDS`, with
+  tabs between them. The first is the file's change time, so the earliest state of one file sorts first.
 - `label`, `new_label`: the previous SELinux context of a path, and the one that pyplay last gave it.
 - `recursive`: set if a directory was changed together with what it holds, of which nothing is saved.
 - `overwritten`: the paths that an archive has overwritten, in the form of `Resource.members`.
@@ -56,9 +58,11 @@ if TYPE_CHECKING:
 
 REFERENCE = "@"
 PLACE = "place"
+FOUND, FOUND_FIELDS = "found", ("time", "content", "owner", "group", "mode")
 _MAX_LENGTHS = {
     "content": 1_500_000,
     "written": 40,
+    FOUND: 1_024,
     "label": 8_192,
     "new_label": 8_192,
     "recursive": 0,
@@ -80,7 +84,7 @@ _MAX_LENGTHS = {
     "links": 65_536,
     "admits_login": 0,
 }
-_ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password")
+_ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password", FOUND)
 _MAX_EDITS_LENGTH = 1_500_000
 _MAX_EDITS = 100
 _MAX_INLINE = 256  # characters

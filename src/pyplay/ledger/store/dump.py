@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.store.sql import Ledger
 
-FORMAT = 9
+FORMAT = 10
 
 _TABLES = {  # to limit memory use, rows are read in groups with the same value in the first column
     "entries": ("scope", "kind", "name", "version", "body"),

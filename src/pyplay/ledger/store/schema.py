@@ -38,6 +38,7 @@ MIGRATIONS = (
     (),  # entries have readings, and documents the last apply's actions; an older pyplay would leave them out of date
     (),  # a run's changes include observed files, which an older pyplay would take for resources
     (),  # a host has one record for each stack, with its last changes by task, and runs have their inventory sources
+    (),  # undo data has the state in which a file was found, without which its mode is not widened
 )
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
 

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 FORMAT = "pyplay-plan"
-FORMAT_VERSION = 9
+FORMAT_VERSION = 10
 MANIFEST = "manifest.json"
 SIGNATURE = "signature"
 UPGRADE = "upgrade pyplay, or make a new plan"

@@ -126,6 +126,8 @@ class Removal:
         loss: What the removal destroys, so that no undo brings it back.
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
+        found: For a file, its content and who could read it before the first change that is reverted. Only that
+            content may get more readers than the file has now.
         kept: The digests under which the ledger stores the undo data, oldest first.
         new_claim: If the resource is kept because another one needs it, the new claim that ties it to that one.
             A directory is thus kept for a managed file in it, and goes when the file goes.
@@ -152,6 +154,7 @@ class Removal:
     loss: str = ""
     rule: UndoRule = field(default_factory=UndoRule)
     former: Attributes | None = None
+    found: Attributes | None = None
     kept: tuple[str, ...] = ()
     new_claim: Claim | None = None
     preserved: Preserved = NOTHING_PRESERVED

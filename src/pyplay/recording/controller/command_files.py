@@ -1,4 +1,7 @@
-"""Record which paths a command has created outside the watched directories, so that no removal widens their modes."""
+"""Note what commands have written before a task protects it, so that no removal makes that readable again.
+
+A command may write outside the watched directories. But the plan has seen each path before the command ran.
+"""
 
 from __future__ import annotations
 
@@ -6,36 +9,42 @@ from functools import cache
 from itertools import dropwhile
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.resources.kept import FOUND
 from pyplay.plan.model.steps import HostPlan, Step, Verdict
-from pyplay.recording.worker.attachments import notes_of
 
 if TYPE_CHECKING:
+    from pyplay.ledger.claims import Report
     from pyplay.ledger.observed_files import ObservedChanges
-    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.plan.model.steps import Plan
-    from pyplay.tasks.contract.messages import TaskResult
 
 
 class CommandFiles:
-    """Notes the paths that `plan` has found missing, and that exist when their tasks run after a command."""
+    """Compares the resources of tasks that follow a command with what `plan` has found."""
 
     def __init__(self, plan: Plan, changes: ObservedChanges) -> None:
         self._plan = plan
-        self._missing = cache(self._missing_after_command)
+        self._planned = cache(self._planned_after_command)
         self._changes = changes
 
-    def _missing_after_command(self, host: str) -> set[ResourceId]:
+    def _planned_after_command(self, host: str) -> dict[ResourceId, Resource]:
         def is_no_command(step: Step) -> bool:
             return not (traits_of(step.action).runs_command and step.verdict in (Verdict.ACTION, Verdict.UNDECIDED))
 
         steps = dropwhile(is_no_command, self._plan.hosts.get(host, HostPlan()).steps)
-        return {resource.id for step in steps for resource in step.resources if resource.before is None}
+        resources = (resource for step in steps for resource in step.resources)
+        return {each.id: each for each in resources if each.before is None or FOUND in each.kept}
 
-    def add(self, result: TaskResult) -> None:
-        """Note such paths among those that a task has updated."""
-        notes = notes_of(result)
-        for report in notes.reports if notes else ():
-            is_update = report.key.kind == "path" and report.resource.changes and report.resource.before
-            if is_update and report.key.id in self._missing(result.host):
-                self._changes.created[report.key.scope].append(report.key.identity)
+    def revised(self, host: str, report: Report) -> Report:
+        """Return `report` with its file as the plan has found it. Note a path that the plan has found missing."""
+        resource = report.resource
+        planned = self._planned(host).get(report.key.id) if resource.changes else None
+        if planned is None:
+            return report
+        if FOUND in planned.kept:
+            return replace(report, resource=replace(resource, kept={**resource.kept, FOUND: planned.kept[FOUND]}))
+        if report.key.kind == "path" and resource.before:
+            self._changes.created[report.key.scope].append(report.key.identity)
+        return report

@@ -163,6 +163,7 @@ class LedgerRecorder(MachineTracker):
         # Hooks, which the caller may set.
         self.on_waking: Callable[[], None] = lambda: None
         self.result_listeners: Sequence[Callable[[TaskResult], None]] = ()
+        self.revised: Callable[[str, Report], Report] = lambda _host, report: report
         self.before_closing: Callable[[], None] = lambda: None
         self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
 
@@ -204,7 +205,7 @@ class LedgerRecorder(MachineTracker):
             self._queue_identity(name, identity)
         super().result_received(result)
         for report in notes.reports:
-            self._queue_report(report)
+            self._queue_report(self.revised(result.host, report))
         self._pending_reports += notes.observed
         for report in (*notes.reports, *notes.observed):
             self.observed.add(report)

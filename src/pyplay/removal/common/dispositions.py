@@ -58,7 +58,10 @@ def own_disposition(
     rule = rules(entry, ordered[0])
     if undone is None:
         rule = replace(rule, roll_back={})
-    removal = Removal(entry=entry, claims=ordered, disposition=Disposition.FORGET, rule=rule, with_data=with_data)
+    kept = (entry.kept,) if entry.kept else ()
+    removal = Removal(
+        entry=entry, claims=ordered, disposition=Disposition.FORGET, rule=rule, kept=kept, with_data=with_data
+    )
     if not entry.is_readable:
         return replace(
             removal, disposition=Disposition.KEEP, reason="its ledger entry is encrypted with another key", sealed=True
@@ -69,8 +72,6 @@ def own_disposition(
     was_created = undone is not None and undone.ownership is Ownership.OWNED
     if reason := _reason_to_forget(removal, was_created=was_created):
         return left_in_place(removal, reason, _options_to_remove(removal))
-    undo_data_digests = (entry.kept,) if entry.kept else ()
-    removal = replace(removal, kept=undo_data_digests)
     if entry.ownership is Ownership.OWNED:
         return replace(removal, disposition=Disposition.REMOVE)
     return replace(removal, disposition=Disposition.RESTORE, former=entry.original)
@@ -128,16 +129,7 @@ def forced(removal: Removal) -> Removal:
 
 def as_existing(removal: Removal) -> Removal:
     """Return `removal` changed so that it removes a resource that existed before, unless that has changed since."""
-    undo_data_digests = (removal.entry.kept,) if removal.entry.kept else ()  # they say which users have reported it
-    return replace(
-        removal,
-        disposition=Disposition.REMOVE,
-        existing=True,
-        former=None,
-        kept=undo_data_digests,
-        reason="",
-        remains=False,
-    )
+    return replace(removal, disposition=Disposition.REMOVE, existing=True, former=None, reason="", remains=False)
 
 
 def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:

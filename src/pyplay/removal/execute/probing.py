@@ -5,6 +5,8 @@ The ledger can only propose a removal. The host knows whether the resource has b
 
 from __future__ import annotations
 
+import json
+from collections import defaultdict
 from functools import cache, partial
 from itertools import chain
 from typing import TYPE_CHECKING
@@ -12,7 +14,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key
 from pyplay.ledger.observed_files import ObservedFiles
-from pyplay.ledger.resources.kept import is_original_lost
+from pyplay.ledger.resources.kept import FOUND, FOUND_FIELDS, is_original_lost
 from pyplay.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
 from pyplay.removal.common.dispositions import waiting_for
 from pyplay.removal.common.needs import may_need_server, needs_of, new_service_state
@@ -32,6 +34,7 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
     outcomes: dict[Key, RemovalAnswer] = {}
     removals = [_keep_if_undecryptable(remover.ledger, removal) for removal in removals]
+    removals = list(_with_files_as_found(remover.ledger, removals))
     private = dict(_without_wider_modes(remover.ledger, removals))
     removals = [private.get(removal.key, removal) for removal in removals]
 
@@ -54,6 +57,20 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     probed = list(_with_held_up(probed))
     probed = list(_with_their_directories(probed))
     return tuple(_with_shown_diff(remover, removal) for removal in probed)
+
+
+def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals`. One that restores a file gets the earliest state that a change to it or its lines has saved."""
+    restored = {each.key for each in removals if each.key.kind == "path" and each.disposition is Disposition.RESTORE}
+    states: defaultdict[Key, list[str]] = defaultdict(list)
+    for removal in removals:
+        if (file := Key(removal.key.scope, "path", removal.key.id.file)) in restored:
+            saved = (json.loads(ledger.content(digest) or "{}") for digest in removal.kept)
+            states[file] += (each[FOUND] for each in saved if FOUND in each)
+    for removal in removals:
+        fields = min(states.get(removal.key) or [""]).split("\t")
+        is_known = len(fields) == len(FOUND_FIELDS)
+        yield replace(removal, found=dict(zip(FOUND_FIELDS, fields, strict=True))) if is_known else removal
 
 
 def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[tuple[Key, Removal]]:

@@ -14,6 +14,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import moves_since
+from pyplay.remote.module_utils.undo.ownership import ACCESS, adds_readers
 from pyplay.removal.undo.undoing import RunUndo, changes_among
 
 if TYPE_CHECKING:
@@ -31,6 +32,8 @@ class NewerRuns(RunUndo):
     Attributes:
         names: The names of those runs.
         added: By resource that the revision may not set back, the claim of the task that first changed it.
+        protected: The files that have lost readers. Those may return only together with the former content, so all
+            changes to such a file are reverted, even if the revision would set them back.
         attribute_only: The resources that keep their claims, because only some of their attributes are reverted.
     """
 
@@ -44,11 +47,16 @@ class NewerRuns(RunUndo):
         )
         self.attribute_only: set[Key] = set()
         self.added: dict[Key, Claim] = {}
-        for in_scope in self.scopes.values():
-            for key, records in in_scope.items():
-                own = changes_among(records)
-                if key.kind != ACTION and own and not own[-1].is_removal and _may_be_added(own):
-                    self.added[key] = own[0].entry.claims[0]
+        changed = {
+            key: own
+            for in_scope in self.scopes.values()
+            for key, records in in_scope.items()
+            if key.kind != ACTION and (own := changes_among(records)) and not own[-1].is_removal
+        }
+        self.protected = {(key.scope, key.identity) for key, own in changed.items() if _removes_readers(own)}
+        for key, own in changed.items():
+            if _may_be_added(own) or (key.scope, key.id.file) in self.protected:
+                self.added[key] = own[0].entry.claims[0]
 
     def _records(self, ledger: Ledger, baselines: Mapping[str, str]) -> Iterator[ChangeRecord]:
         for name in self.names:
@@ -101,6 +109,14 @@ def _without_undone_removals(ledger: Ledger, changes: Sequence[ChangeRecord]) ->
         if {claim.claimant for claim in removals[key].entry.last_claims} <= {claim.claimant for claim in entry.claims}:
             undone.add(id(removals[key]))
     return [record for record in changes if id(record) not in undone]
+
+
+def _removes_readers(changes: Sequence[ChangeRecord]) -> bool:
+    """Whether `changes` have kept users from reading a file, by an attribute that their task did not manage before."""
+    before, after = dict(changes[0].before or {}), dict(changes[-1].entry.attributes or {})
+    is_file = before.get("type") == after.get("type") == "file"
+    is_known = all(isinstance(state.get(name), str) for state in (before, after) for name in ACCESS)
+    return is_file and is_known and _may_be_added(changes) and adds_readers(before, after)
 
 
 def _may_be_added(changes: Sequence[ChangeRecord]) -> bool:

@@ -69,6 +69,7 @@ def _removal(records: Sequence[ChangeRecord]) -> Removal:
         disposition=Disposition.RESTORE if former else Disposition.REMOVE,
         rule=UndoRule(remove=True, restore=True),
         former=former,
+        found=former,
         kept=tuple(record.kept for record in records if record.kept),
         returns=last.attributes is None,
     )

@@ -293,7 +293,8 @@ class RunUndo:
         removal = own_disposition(entry, claims, rules, with_data=with_data, undone=current)
         undo_data_digests = tuple(record.kept for record in records if record.kept)
         returns = not was_created and (last.is_removal or entry.attributes is None)
-        removal = replace(removal, kept=undo_data_digests, returns=returns, remains=False)
+        found = first.before if "content" in (first.before or ()) and entry.key.kind == "path" else None
+        removal = replace(removal, found=found, kept=undo_data_digests, returns=returns, remains=False)
         if not removal.sealed:  # `sealed`: what would revert it is encrypted with another key
             removal = self._with_saved_data(removal)
         if was_created and entry.attributes is None:  # the run has removed it again

@@ -123,13 +123,12 @@ class HostRecords(ApplyFeature):
 
     def begin(self) -> None:
         self._trees = UnreadTrees()
-        self._files = CommandFiles(self.apply.plan, self.recording.recorder.observed)
+        self.recording.recorder.revised = CommandFiles(self.apply.plan, self.recording.recorder.observed).revised
         self._steps = AppliedSteps(self.recording.ledger, self.recording.stack)
         edit_records(self.recording.ledger, self.recording.stack, self._steps.edit_at_begin(self.apply.plan))
 
     def result_received(self, result: TaskResult) -> None:
         self._trees.add(result)
-        self._files.add(result)
 
     def end(self) -> None:
         apply, ledger, stack = self.apply, self.recording.ledger, self.recording.stack

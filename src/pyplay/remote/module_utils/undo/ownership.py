@@ -2,10 +2,42 @@
 
 import os
 import stat
+from contextlib import suppress
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, modes
+from pyplay.remote.module_utils.undo.packing import MAX_BYTES
 
 SET_ID = 0o6000
+ACCESS = ("owner", "group", "mode")
+
+
+def adds_readers(new: "dict[str, str]", old: "dict[str, str]") -> bool:
+    """Whether the owner, group and mode in `new` let somebody read a file whom those in `old` do not."""
+    new_mode, old_mode = int(new["mode"], 8), int(old["mode"], 8)
+    if old_mode & stat.S_IROTH:
+        return False
+    had_group = new["group"] == old["group"] and old_mode & stat.S_IRGRP
+    has_new_group = new_mode & stat.S_IRGRP and not had_group
+    return bool(new_mode & stat.S_IROTH or has_new_group or new["owner"] not in (old["owner"], "root"))
+
+
+def content_of(path: str, data: object = None) -> str:
+    """Return what identifies the content of a file: its digest, or the size and time of a large or unreadable one.
+
+    `data` is the content, if the caller has it.
+    """
+    status = os.stat(path)
+    if data is None and status.st_size <= MAX_BYTES:
+        with suppress(OSError):
+            data = files.read_bytes(path) if status.st_size else b""  # a file in /proc has no size, and may block
+    return "%d:%d" % (status.st_size, status.st_mtime_ns) if data is None else files.digest_of(data)
+
+
+def as_found(path: str, data: object = None) -> "dict[str, str]":
+    """Return the undo data `found` for the regular file `path`, which is about to change."""
+    status = os.stat(path)
+    access = files.user_name(status.st_uid), files.group_name(status.st_gid), modes.format_mode(status.st_mode)
+    return {"found": "\t".join(("%020d" % status.st_ctime_ns, content_of(path, data), *access))}
 
 
 def only_root_can_set(attributes: "dict[str, str]") -> "dict[str, str]":

@@ -84,7 +84,7 @@ def _undo_file(context: object, item: dict, name: str, text: bytes) -> bool:
         return False
     context.shows_diff = False
     file = {"id": name, "former": before, "applied": after, "kept": {"written": files.digest_of(text)}}
-    return paths.undo(context, file) == DONE
+    return paths.undo(context, dict(file, found=before)) == DONE
 
 
 def _undo_in_crontab(context, item, user):

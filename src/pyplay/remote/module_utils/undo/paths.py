@@ -14,7 +14,6 @@ from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInP
 from pyplay.remote.module_utils.undo.packing import unpack
 from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_metadata
 
-_ATTRIBUTES = ("owner", "group", "mode")
 _TABLES = (".db", ".lmdb", ".cdb")  # what postmap, makemap and the like compile a file into
 
 
@@ -50,6 +49,10 @@ def _would_dangle(path: str, former: dict) -> bool:
 
 def _restore_all(target: OpenPath, item: dict) -> str:
     former, lost = _within_reach(item["former"], item["applied"] or {})
+    if _would_expose(target, item, former):
+        former = {**former, **{name: item["applied"].get(name) for name in ownership.ACCESS}}
+        access = " ".join("%s=%s" % (name, item["former"].get(name)) for name in ownership.ACCESS)
+        lost.append("%s would let more users read content that may be newer" % access)
     label = ":".join(labels.read_context(target.handle.name) or ()) if target.handle else ""
     outcome = _restore(target, dict(item, former=former))
     if item["kept"].get("label", label) != label and labels.selinux_enabled():
@@ -66,6 +69,21 @@ def _restore_all(target: OpenPath, item: dict) -> str:
     if reason and outcome == GONE:
         raise LeftInPlace(reason)
     return reason or outcome
+
+
+def _would_expose(target: OpenPath, item: dict, former: dict) -> bool:
+    """Whether the owner, group and mode in `former` would give new readers to the content that a file is left with."""
+    if not (item["applied"] and target.file_stat and type_of(target.file_stat) == former.get("type") == "file"):
+        return False
+    now, found, saved = _observe(target), item.get("found"), item["kept"].get("content")
+    changes = _changed_access(item["applied"], former)
+    if not ownership.adds_readers({**now, **changes}, now):
+        return False
+    if not found:
+        return not saved
+    text = unpack(saved) if saved else target.context.texts.get(target.path)
+    has_same_content = ownership.content_of(target.handle.name, text) == found.get("content")
+    return not has_same_content or ownership.adds_readers({**found, **changes}, found)
 
 
 def _within_reach(former: dict, applied: dict) -> tuple:
@@ -211,12 +229,12 @@ def _with_later_attributes(target: OpenPath, applied: dict, former: dict) -> dic
     now = _observe(target)
     if not now["type"] == former["type"] == "file":
         return former
-    later = {name: now[name] for name in _ATTRIBUTES if applied.get(name) not in (None, now[name])}
+    later = {name: now[name] for name in ownership.ACCESS if applied.get(name) not in (None, now[name])}
     return {**former, **later, **_attributes_to_restore(now, dict(now, **applied), former)}
 
 
 def _write(target, former, data, kept):
-    wanted = file_attributes.WantedAttributes(*map(former.get, _ATTRIBUTES))
+    wanted = file_attributes.WantedAttributes(*map(former.get, ownership.ACCESS))
     if target.file_stat is not None:
         target.check_unchanged()
         if stat.S_ISDIR(target.file_stat.st_mode):
@@ -239,11 +257,13 @@ def _write(target, former, data, kept):
             _chown(link, wanted, target.path)
 
 
+def _changed_access(applied: dict, former: dict) -> dict:
+    return {name: former[name] for name in ownership.ACCESS if former.get(name) not in (None, applied.get(name))}
+
+
 def _attributes_to_restore(now: dict, applied: dict, former: dict) -> dict:
     """Return the former owner, group and mode that pyplay changed. Raises LeftInPlace if they were changed again."""
-    to_restore = {
-        name: former[name] for name in _ATTRIBUTES if former.get(name) not in (None, applied.get(name), now[name])
-    }
+    to_restore = {name: value for name, value in _changed_access(applied, former).items() if value != now[name]}
     if to_restore and any(now[name] != applied.get(name) for name in ["owner", *to_restore]):
         raise Changed
     return to_restore

@@ -32,6 +32,10 @@ def _may_lose_content(target):
     return content is not None and content != (target.predicted() or {}).get("content")
 
 
+def _is_file(target: object) -> bool:
+    return target.kind == "path" and (target.before or {}).get("type") == "file"
+
+
 def _shows_no_difference(entry: dict, target: object) -> bool:
     before, after = entry["before"], entry["after"]
     return entry["change"] == "update" and set(target.unknown) <= set(after) and after.items() <= before.items()
@@ -55,6 +59,10 @@ class UndoRecorder:
             for target in targets
             if target.kind == "path" and _may_lose_content(target)
         }
+        self.found = {path: ownership.as_found(path, self.old_text) for path in paths if os.path.isfile(path)}
+        for target in targets:
+            if _is_file(target) and not (target.read_only or target.is_as_wanted()):
+                self.found[target.identity] = ownership.as_found(target.identity, self.contents.get(target.identity))
         self.empty = [target.identity for target in targets if target.wanted is None and _is_empty_directory(target)]
         labelled = [target for target in targets if target.kind == "path"] if labels.selinux_enabled() else []
         self.labels = {target.identity: labels.read_context(target.identity) for target in labelled}
@@ -102,6 +110,7 @@ class UndoRecorder:
                 undo_data["loss"] = "no task declares this resource"
             elif not (undo_data or self.survey.exact) and _shows_no_difference(entry, target):
                 undo_data["loss"] = "pyplay does not know what the task changes"
+            undo_data.update(self.found.get(target.writes[0] if entry["id"] in self.parts else entry["id"], {}))
             if undo_data:
                 entry["kept"] = undo_data
 
@@ -171,12 +180,13 @@ class FileRecorder:
 
     def __init__(self, target: object) -> None:
         self.target, self.old = target, b"" if target.before is None else _read(target.identity)
+        self.found = ownership.as_found(target.identity, self.old) if _is_file(target) else {}
 
     def add_to(self, entries: list) -> None:
         """Add the undo data to the changing `entries`, which are the file itself or parts of it."""
         for entry in filter(is_change, entries):
             if entry["kind"] == "path" and entry["id"] == self.target.identity:
-                entry["kept"] = _content_data(entry, self.old)
+                entry["kept"] = dict(_content_data(entry, self.old), **self.found)
             elif entry["kind"] != "path":
                 entry["kept"] = self._part_data()
 
@@ -186,7 +196,7 @@ class FileRecorder:
             return {}
         sides = pack(encode(json_text.write([self.target.before, self.target.observe()], str)))
         undo_data = edits.undo_data(decode(self.old), decode(new))
-        return dict(undo_data, file=sides) if undo_data or new == self.old else {}
+        return dict(undo_data, file=sides, **self.found) if undo_data or new == self.old else {}
 
 
 def _content_data(entry: dict, data: object) -> dict:

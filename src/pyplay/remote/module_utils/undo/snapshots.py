@@ -4,6 +4,7 @@ import os
 from typing import Any
 
 from pyplay.remote.module_utils import files, json_text, labels, xattrs
+from pyplay.remote.module_utils.undo import ownership
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, pack, pack_xattrs, unpack
 
 _TOO_LARGE = "files larger than %d MiB are not backed up" % (MAX_BYTES >> 20)
@@ -30,6 +31,8 @@ class Snapshot:
         if after is None and self.before["type"] != "link":
             kept.update(pack_xattrs(xattrs.read_xattrs(self.target.handle.name)))
             kept["mtime"] = str(self.target.file_stat.st_mtime_ns)
+        if after is not None and self.before["type"] == "file":
+            kept.update(ownership.as_found(self.target.handle.name, self.text))
         fields: Any = labels.selinux_enabled() and labels.read_context(self.target.handle.name)
         if fields:
             label = ":".join(fields)
