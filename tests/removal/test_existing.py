@@ -5,6 +5,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -67,13 +68,67 @@ def removal_of(kind, identity, attributes, names, *, arguments=None, **claim):
     ("name", "is_removed"),
     [
         *((name, True) for name in ("mail", "role:mail", "Set up", "mail : Set up", "mail : *", "Set*", "*.cf")),
-        *((name, True) for name in ("/etc/main.cf", "web1:path:/etc/main.cf", "*:path:/etc/*", "web*:/etc/main.cf")),
-        *((name, False) for name in ("Web", "web*", "mai", "web2:path:/etc/main.cf", "main.cf", "*:user:*.cf")),
+        *((name, True) for name in ("/srv/main.cf", "web1:path:/srv/main.cf", "*:path:/srv/*", "web*:/srv/main.cf")),
+        *((name, False) for name in ("Web", "web*", "mai", "web2:path:/srv/main.cf", "main.cf", "*:user:*.cf")),
     ],
 )
 def test_a_name_is_a_role_a_task_or_a_key(name, is_removed):
-    removal = removal_of("path", "/etc/main.cf", {"type": "file"}, [name], watched=("content",))
+    removal = removal_of("path", "/srv/main.cf", {"type": "file"}, [name], watched=("content",))
     assert (removal.disposition is Disposition.REMOVE) == is_removed
+
+
+@pytest.mark.parametrize(
+    ("path", "file_type", "is_safe"),
+    [
+        *((path, "file", False) for path in ("/etc/hosts", "/etc/nginx/nginx.conf", "/etc/default/locale")),
+        *((path, "file", False) for path in ("/etc/pam.d/common-auth", "/etc/ssh/sshd_config.d/port.conf")),
+        *((path, "file", False) for path in ("/boot/grub/grub.cfg", "/var/lib/app/state", "/usr/bin/tool")),
+        *((path, "file", False) for path in ("/etc/network/interfaces.d/eth0", "/etc/app.d/keys/one", "/etc/app.d")),
+        *((path, "link", False) for path in ("/etc/localtime", "/etc/rc2.d/S01app", "/etc/systemd/system/a.target")),
+        ("/etc/systemd/system/multi-user.target.wants/app.service", "link", False),
+        *(
+            (path, "file", True)
+            for path in ("/etc/profile.d/app.sh", "/etc/cron.daily/app", "/etc/apache2/conf-enabled/a")
+        ),
+        *((path, "file", True) for path in ("/etc/systemd/system/app.service", "/etc/systemd/system/a.service.d/b")),
+        *((path, "file", True) for path in ("/usr/local/bin/tool", "/var/www/index.html", "/etcetera/hosts")),
+        ("/etc/nginx/sites-enabled/blog", "link", True),
+        ("/etc/app", "directory", True),
+    ],
+)
+def test_a_file_of_the_system_needs_its_exact_key_unless_it_is_a_drop_in(path, file_type, is_safe):
+    def is_removed(name):
+        return removal_of("path", path, {"type": file_type}, [name], watched=("content",)).changes
+
+    inexact = "mail", "Set up", f"{path}*", f"*{path[1:]}", f"*:path:{path[:-1]}*"
+    assert list(map(is_removed, inexact)) == [is_safe] * 5
+    assert list(map(is_removed, (path, f"web1:path:{path}", f"*:path:{path}"))) == [True] * 3
+
+
+@pytest.mark.parametrize(
+    ("kind", "identity", "enough"),
+    [
+        ("part", "/etc/hosts#line:1a", "task"),
+        ("part", "/etc/sysctl.d/app.conf#block:1a", "task"),
+        ("part", "/srv/app.ini#line:1a", "role"),
+        ("sysctl", "/etc/sysctl.conf#vm.swappiness", "task"),
+        ("cron", "/etc/cron.d/app#backup", "role"),
+        ("cron", "root#backup", "role"),
+        ("mount", "/etc/fstab#/data", "key"),
+        ("checkout", "/var/lib/app", "key"),
+        ("service", "ssh.service", "key"),
+    ],
+)
+def test_only_a_name_that_is_precise_enough_removes_a_resource_and_is_advised(kind, identity, enough):
+    def removal(*names):
+        return removal_of(kind, identity, {"state": "started"}, names, watched=("state",))
+
+    names = "mail", "mail : *", f"*:{kind}:{identity[:-1]}*", "Set up", f"*:{kind}:{identity}"
+    first = {"role": 0, "task": 3, "key": 4}[enough]
+    assert [removal(name).changes for name in names] == [False] * first + [True] * (5 - first)
+    advice = ExistingResources(None, ()).advised(removal(), "mail").advice
+    assert advice.existing_name == {"role": "mail", "task": "mail : Set up", "key": ""}[enough]
+    assert (advice.removable_with is None) == (enough == "key")
 
 
 @pytest.mark.parametrize(
@@ -126,8 +181,12 @@ def test_the_files_of_packages_are_recognized(tmp_path):
 
     for path, package in (("/etc/debian_version", "base-files"), (str(Path("/bin/ls").resolve()), "coreutils")):
         with pytest.raises(LeftInPlace, match=f"belongs to the package {package}"):
-            shipped.check(Module(), path)
-    assert [shipped.check(Module(), path) for path in (str(tmp_path), "/etc/debian_versio?")] == [None, None]
+            shipped.check(Module(), {"id": path})
+    for path in str(tmp_path), "/etc/debian_versio?", "/etc/profile":
+        assert shipped.check(Module(), {"id": path}) is None
+    for path, cause in ("/etc/profile", "install script"), (sys.executable, "this Python|the package"):
+        with pytest.raises(LeftInPlace, match=cause):
+            shipped.check(Module(), {"id": path, "is_inexact": True})
 
 
 @long
@@ -231,10 +290,7 @@ def test_a_prune_does_not_restore_the_playbooks_own_earlier_values(pyplay, modes
     play(pyplay)
     apply(pyplay, "--prune")
     assert files(pyplay) == {"login": "fresh", "table": "password fresh\n"}
-    first_apply_has_set_mode = modes[0] == "0600"
-    assert f"{(pyplay.root / 't/login').stat().st_mode & 0o777:04o}" == (
-        "0644" if first_apply_has_set_mode else modes[1]
-    )
+    assert f"{(pyplay.root / 't/login').stat().st_mode & 0o777:04o}" == modes[1]
 
 
 @pytest.mark.parametrize(

@@ -135,7 +135,8 @@ def test_existing_resources_go_by_name_but_not_those_of_packages(lab) -> None:
     write_play({"apt": {"name": ["tree", "hello"]}}, *copies)
     pyplay("apply", "site.yml")
     write_play()
-    said = pyplay("apply", "site.yml", "--prune-existing=Old", "--prune-existing=*:package:hello")
+    names = "/etc/issue", "/etc/issue.net", "/etc/own", "*:package:hello"
+    said = pyplay("apply", "site.yml", *(f"--prune-existing={name}" for name in names))
     assert "it belongs to the package base-files" in said
     state = "cat /etc/issue /etc/issue.net; ls /etc/own /usr/bin/hello /usr/bin/tree 2>/dev/null; true"
     assert lab.exec("h3", state) == f"{issue}x/usr/bin/tree\n"
@@ -186,8 +187,8 @@ def test_a_file_that_a_package_generates_stays_while_its_service_is_managed(lab)
     lab.exec("h3", MAILER.replace("dpkg-deb", with_unit) + "; systemctl start mailer", check=True)
     service = "{name: Mail service, service: {name: mailer, state: started}}"
     table_after(service + ", {name: Mail table, copy: {dest: /etc/table, content: ours}}")
-    assert table_after(service, "--prune-existing=Mail*") == "ours"
-    assert table_after("", "--prune-existing=Mail*") == ""
+    assert table_after(service, "--prune-existing=/etc/table") == "ours"
+    assert table_after("", "--prune-existing=/etc/table") == ""
 
 
 def test_an_existing_user_goes_with_its_own_group_unless_a_file_needs_that(lab) -> None:

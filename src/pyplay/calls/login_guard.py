@@ -78,6 +78,7 @@ class LoginGuard(ExitStack):
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
         lost: The machines that were unreachable, no longer answer, or were shut down.
+        with_removals: The machines that removals have changed. Unlike a task, no removal is meant to end the login.
         restarts: By host and address, the tasks that have restarted a service or tried to, with the service's machine.
     """
 
@@ -91,8 +92,9 @@ class LoginGuard(ExitStack):
         if choice == ASK and not console.terminal.interactive:
             choice = WARN
         self.choice = choice
+        self._is_unintended = choice == WARN and chosen != WARN  # whether a lockout is not the user's choice
         # A destroy is meant to remove everything, which may include the login.
-        self._stops_rollouts = choice == WARN and chosen != WARN and operation != "destroy"
+        self._stops_rollouts = self._is_unintended and operation != "destroy"
         self.can_undo = operation != "undo"
         self.plan: Plan | None = None
         self.locked_out: dict[str, _Change] = {}
@@ -100,6 +102,7 @@ class LoginGuard(ExitStack):
         self.has_stopped = False
         self.failed: set[str] = set()
         self.lost: set[str] = set()
+        self.with_removals: set[str] = set()
         self.restarts: dict[tuple[str, str], str] = {}
 
         # The runs whose workers are still there.
@@ -274,6 +277,7 @@ class LoginGuard(ExitStack):
         self._check(list(self._unchecked))
         self._is_rolling = False
         self._name_untested()
+        self.has_stopped |= self._is_unintended and not self.with_removals.isdisjoint(self._refusing | self.lost)
         if last_use is not None and self._runs and self._runs[-1].is_usable:
             last_use(self._runs[-1])
         if not self.locked_out:

@@ -43,7 +43,7 @@ from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.sanitizer import add_deprecators
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
     from contextlib import AbstractAsyncContextManager, AbstractContextManager
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
@@ -345,6 +345,10 @@ class TaskRemote:
         """Connect without sending a call, and return the peer. Raises HostUnreachable."""
         destination = await self._resolver.resolve()
         return Peer(destination.connection, host_key_of(await self._connect(destination)))
+
+    async def offered_keys(self) -> Collection[str] | None:
+        """Return the fingerprints of the SSH keys that the login offered, if the connection knows them."""
+        return getattr(await self._connect(await self._resolver.resolve()), "offered_keys", None)
 
     async def _connect(self, destination: Destination) -> Connection:
         connection = await self._access.connections.connection(destination.connection, self._request.owner)

@@ -136,6 +136,7 @@ class Removal:
         with_data: Whether the resource is removed even if it holds data.
         force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
         existing: Whether the resource existed before the first apply, and is removed because the user has named it.
+        matched_by: For such a resource, the role, task or pattern that names it. Empty if its exact key does.
         was_left: Whether an earlier prune or destroy has left the resource, so that leaving it again changes nothing.
         sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.
         returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
@@ -161,6 +162,7 @@ class Removal:
     with_data: bool = False
     force: bool = False
     existing: bool = False
+    matched_by: str = ""
     was_left: bool = False
     sealed: bool = False
     returns: bool = False

@@ -150,29 +150,22 @@ def cause_lines(output: Output, document: JsonObject, command: str, *, is_probed
 
 def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -> Iterator[str]:
     """Yield a line for each role or task whose resources stay because they existed before the first apply."""
-    by_owner: defaultdict[str, list[tuple[Sequence[str], JsonObject]]] = defaultdict(list)
+    by_owner: defaultdict[tuple[str, bool], list[tuple[Sequence[str], JsonObject]]] = defaultdict(list)
     for group in document["groups"]:
         for removal in group["removals"]:
             if "declared_by" in removal:
-                by_owner[removal["declared_by"]].append((group["hosts"], removal))
-    for owner, left in by_owner.items():
+                by_owner[removal["declared_by"], bool(removal["prune_existing"])].append((group["hosts"], removal))
+    for (owner, has_advice), left in by_owner.items():
         hosts = host_names.of([*dict.fromkeys(host for hosts, _ in left for host in hosts)])
         resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
-        options = _existing_options({removal["prune_existing"] for _, removal in left} - {""})
-        advice = f" To remove: {options}" if options else ""
+        names = sorted({removal["prune_existing"] for _, removal in left})
+        options = " ".join(f"--prune-existing {shlex.quote(name)}" for name in names)
+        advice = f" To remove: {options}" if has_advice else ""
         yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}).{advice}"
-    if any(removal["prune_existing"] for left in by_owner.values() for _, removal in left):
+    if any(has_advice for _, has_advice in by_owner):
         yield f"You can add --prune-existing to `pyplay {command}` now or later. -v lists each resource."
-
-
-def _existing_options(names: set[str]) -> str:
-    """Return the options with these values of `--prune-existing`, which are names and keys.
-
-    Several keys are shown only as a form to fill in. A role's packages may include some that the whole system uses.
-    """
-    keys = {name for name in names if name.startswith("*:")}
-    shown_keys = keys if len(keys) == 1 else {f"*:{key.split(':')[1]}:NAME" for key in keys}
-    return " ".join(f"--prune-existing {shlex.quote(name)}" for name in (*sorted(names - keys), *sorted(shown_keys)))
+    if not all(has_advice for _, has_advice in by_owner):
+        yield "For anything that the system may need, --prune-existing takes only the key from `pyplay ledger list`."
 
 
 def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:

@@ -3,9 +3,13 @@
 pyplay has no evidence that the playbook made such a resource: deleting a task may also mean "stop managing this". So
 the user names a role, a task or a resource key, and may use `*`.
 
-A role or a task stands only for what it declares as a whole. A task that sets the mode of `/etc/sudoers`, or adds
-`www-data` to a group, does not say that those exist for its sake. Neither does one that lists the package iproute2.
-Such a resource goes only if a name spells out its kind, as `*:package:iproute2` does.
+A role, a task or a pattern stands only for what is known to be safe:
+
+- Its task declares it as a whole. A task that sets the mode of `/etc/sudoers`, adds `www-data` to a group or lists the
+  package iproute2 does not say that those exist for its sake. They need a key with their kind, as `*:package:php*` has.
+- It is no part of the system, as `/etc/hosts` or a mount is. Those need their exact key.
+
+Only the host knows whether a package or pyplay's login needs a resource. `Removal.matched_by` makes a probe ask.
 """
 
 from __future__ import annotations
@@ -16,13 +20,13 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.source.booleans import read_boolean
-from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.model import Ownership
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
 from pyplay.recording.edit.editing import matches_pattern
 from pyplay.removal.common.dispositions import as_existing, can_be_forced
 from pyplay.removal.common.needs import is_ssh_server
+from pyplay.removal.common.system_files import is_drop_in, is_system_path
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -57,16 +61,19 @@ class ExistingResources:
 
     def has(self, entry: LedgerEntry) -> bool:
         """Whether the resource existed before, and a name matches it."""
+        return bool(self._matching(entry))
+
+    def _matching(self, entry: LedgerEntry) -> list[str]:
         if not self._names or entry.ownership is Ownership.OWNED:
-            return False
-        texts = {text for claim in entry.last_claims if not claim.implied for text in _names_of(entry, claim)}
+            return []
+        texts = _task_names(entry) | _role_names(entry)
         matching = [
             name
             for name in self._names
             if _matches_key(entry, name) or any(matches_pattern(text, name) for text in texts)
         ]
         self._used.update(matching)
-        return bool(matching)
+        return matching
 
     def notes(self, expected: Iterable[str]) -> Iterator[str]:
         """Yield a line for each of the `expected` names that has matched nothing so far."""
@@ -77,38 +84,37 @@ class ExistingResources:
     def applied_to(self, removal: Removal) -> Removal:
         """Return `removal`, changed so that it deletes its resource if the names allow that."""
         entry = removal.entry
-        if not (removal.stops_managing and self.has(entry) and _is_removable(removal)):
+        names = [name for name in self._matching(entry) if self._allows(removal, name)]
+        if not (names and removal.stops_managing) or (removal.rule.data and not removal.with_data):
             return removal
-        is_whole = self._is_declared_whole(removal)
-        is_spelled_out = any(_spells_out(entry, name) for name in self._names)
-        if not (is_whole or is_spelled_out) or (removal.rule.data and not removal.with_data):
-            return removal
+        matched_by = "" if any(_is_exact_key(entry, name) for name in names) else names[0]
         # If no task has declared the content of a file, the host has nothing to compare it with.
-        return replace(as_existing(removal), force=not is_whole and _is_file(entry))
+        force = _is_file(entry) and not self._is_declared_whole(removal)
+        return replace(as_existing(removal), matched_by=matched_by, force=force)
 
     def advised(self, removal: Removal, role: str) -> Removal:
         """Return `removal` with the name that deletes its resource, if that stays because it existed before.
 
-        The name is that of `role`, or that of the task if `role` is "".
+        The name is that of `role`, or else that of the task. A resource that needs its key gets no advice.
         """
         entry, claim = removal.entry, removal.claim
         if not removal.remains or entry.ownership is Ownership.OWNED or not self._stays_unnamed(removal):
             return removal
         task = claim.title if claim.secret else claim.name
         role = "" if claim.secret else role  # the address may hold the secret
-        key = entry.shown._replace(scope="*").pattern
-        if not _is_removable(removal):
-            name = ""
-        elif role and entry.key.kind in _FIREWALL_RULES:
-            name = key
-        elif self._is_declared_whole(removal):
-            name = role or task or key
-        else:  # a task that edits /etc/sudoers is no reason to advise deleting it, and nobody wants to lose sshd
-            is_edited = _is_file(entry) and traits_of(claim.action).edits_file
-            name = "" if is_edited or is_ssh_server(entry.key) else key
-        return removal.with_advice(
-            declared_by=f"role {role}" if role else f"task '{claim.shown_name}'", existing_name=name
-        )
+        names = (name for name in (role, task) if name in _task_names(entry) | _role_names(entry))
+        name = next((name for name in names if self._allows(removal, name)), "")
+        if not (name or task) and self._allows(removal, ""):
+            name = entry.shown._replace(scope="*").pattern
+        declared_by = f"role {role}" if role else f"task '{claim.shown_name}'"
+        return with_existing_name(removal.with_advice(declared_by=declared_by), name)
+
+    def _allows(self, removal: Removal, name: str) -> bool:
+        """Whether `name`, which matches the resource of `removal`, is precise enough to delete it."""
+        entry = removal.entry
+        if not _is_removable(removal) or not (self._is_declared_whole(removal) or _spells_out(entry, name)):
+            return False
+        return _is_exact_key(entry, name) or _is_safe(removal, name)
 
     def _stays_unnamed(self, removal: Removal) -> bool:
         """Whether `removal` leaves its resource for lack of a name, and not for a reason that needs its own line."""
@@ -121,7 +127,7 @@ class ExistingResources:
         attributes = entry.attributes or {}
         claims = [claim for claim in removal.claims if claim.present and not (claim.implied or claim.handler)]
         watched = {name for claim in claims for name in claim.watched}
-        if not claims or kind.endswith("package") or is_ssh_server(entry.key):
+        if not claims or kind.endswith("package"):
             return False
         if _is_file(entry):
             return "content" in watched
@@ -138,6 +144,26 @@ class ExistingResources:
         return bool(read_boolean((self._ledger.arguments(claim.arguments) or {}).get("system")))
 
 
+def with_existing_name(removal: Removal, name: str) -> Removal:
+    """Return `removal` with the advice to pass `name` to `--prune-existing`. If that is "", no removal is advised."""
+    return removal.with_advice(existing_name=name, removable_with=removal.advice.removable_with if name else None)
+
+
+def _is_safe(removal: Removal, name: str) -> bool:
+    """Whether the system can do without the resource, as far as its location and the matching `name` tell."""
+    entry, kind = removal.entry, removal.key.kind
+    file, file_type = removal.key.id.file, (entry.attributes or {}).get("type")
+    if kind == "mount" or is_ssh_server(entry.key):
+        return False
+    if not is_system_path(file):
+        return True
+    if kind == "path" and file_type == "directory":
+        return not removal.rule.data  # it goes only if it is empty
+    if file == removal.key.identity:
+        return is_drop_in(file, is_link=file_type == "link")
+    return name in _task_names(entry) or (kind != "part" and is_drop_in(file))  # a line, or a job in cron.d
+
+
 def _is_removable(removal: Removal) -> bool:
     return can_be_forced(removal) and not removal.has_destroy_false and removal.entry.attributes is not None
 
@@ -146,26 +172,42 @@ def _is_file(entry: LedgerEntry) -> bool:
     return entry.key.kind == "path" and (entry.attributes or {}).get("type") not in ("directory", "link")
 
 
-def _names_of(entry: LedgerEntry, claim: Claim) -> Iterator[str]:
-    """Yield the names of the task of `claim`, with and without its role, and those of the roles around it."""
-    for name in filter(None, (claim.name, claim.title)):
-        yield from (name, name.partition(" : ")[2] or name)
-    if entry.key.kind not in _FIREWALL_RULES:
-        for role in Address(claim.address).roles:
-            yield from (role, f"role:{role}")
+def _task_names(entry: LedgerEntry) -> set[str]:
+    """Return the names of the tasks that declare the resource, with and without their roles."""
+    names = {name for claim in entry.last_claims if not claim.implied for name in (claim.name, claim.title)}
+    return (names | {name.partition(" : ")[2] for name in names}) - {""}
+
+
+def _role_names(entry: LedgerEntry) -> set[str]:
+    """Return the names of the roles around those tasks."""
+    claims = () if entry.key.kind in _FIREWALL_RULES else entry.last_claims
+    roles = {role for claim in claims if not claim.implied for role in Address(claim.address).roles}
+    return roles | {f"role:{role}" for role in roles}
+
+
+def _identities(entry: LedgerEntry) -> set[str]:
+    identities = {entry.shown.identity, entry.label}
+    if entry.key.kind == "package" and not entry.is_hidden:
+        identities.add(entry.key.identity.partition(":")[0])  # without its architecture
+    return identities
 
 
 def _matches_key(entry: LedgerEntry, name: str) -> bool:
     """Whether `name` matches the key of `entry`. One like `/etc/motd` or `*.conf` is matched with the identity."""
-    scope, kind, identity = entry.key
+    scope, kind, _ = entry.key
     if name == str(entry.key):  # a hidden key matches only if it is written out
         return True
-    identities = {entry.shown.identity, entry.label}
-    if kind == "package" and not entry.is_hidden:
-        identities.add(identity.partition(":")[0])  # without its architecture
+    identities = _identities(entry)
     if _KEY_COLON.search(name) and any(matches_pattern(f"{scope}:{kind}:{each}", name) for each in identities):
         return True
     return name.startswith(("*", "/")) and any(matches_pattern(each, name) for each in identities)
+
+
+def _is_exact_key(entry: LedgerEntry, name: str) -> bool:
+    """Whether `name` is a key or a path that has the whole identity of `entry`. Its host may be a pattern."""
+    literal = ":" + name.replace(r"\*", "*")
+    has_identity = any(literal.endswith(f":{each}") for each in (entry.key.identity, *_identities(entry)))
+    return has_identity and _matches_key(entry, name)
 
 
 def _spells_out(entry: LedgerEntry, name: str) -> bool:

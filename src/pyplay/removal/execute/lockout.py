@@ -1,7 +1,7 @@
 """Find the removals that may end pyplay's own login or its sudo.
 
 They get a warning before the approval, but are still made: only the user knows whether there is another way in, and a
-key that is being retired has to go.
+key that is being retired has to go. One that existed before the first apply takes its exact key, though.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from pyplay.plan.model.removals import Removal, RemovalAnswer, Status
 from pyplay.removal.common.needs import is_ssh_server, new_service_state
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Collection, Sequence
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.calls.direct_mode import DirectAccess
@@ -34,6 +34,12 @@ _OWN_ACCOUNT = "pyplay cannot remove its own login account, so the account keeps
 class _Login(NamedTuple):
     user: str = ""
     groups: Sequence[str] = ()
+    keys: Collection[str] | None = None  # the fingerprints of the SSH keys that were offered, if they are known
+
+    def may_use(self, removal: Removal) -> bool:
+        """Whether this login may rely on the resource, which belongs to its user. Another person's key is no risk."""
+        is_known_key = removal.key.kind == "authorized_key" and removal.entry.is_named
+        return not is_known_key or self.keys is None or removal.key.identity.partition("#")[2] in self.keys
 
 
 async def with_lockouts(
@@ -57,11 +63,12 @@ async def with_lockouts(
         if route_key not in logins:
             logins[route_key] = await _login_of(connect, removal.claim.route)
         login = logins[route_key]
-        loses_login = bool(account) and account == login.user
+        loses_login = bool(account) and account == login.user and login.may_use(removal)
         loses_sudo = not account and _may_lose_sudo(login, outcome.diff or _rule_as_diff(removal))
         if loses_login or loses_sudo:
             risky[number] = removal
-    removes_own_account = any(removal.key.kind == "user" and removal.former is None for removal in risky.values())
+    accounts = (removal for removal in risky.values() if removal.key.kind == "user" and not removal.matched_by)
+    removes_own_account = any(removal.former is None for removal in accounts)
     result = list(outcomes)
     for number in risky:
         if removes_own_account:
@@ -74,7 +81,7 @@ async def with_lockouts(
 def may_grant_sudo(removal: Removal) -> bool:
     """Whether `removal` takes away sudo or doas, or changes their rules. Its `diff` then tells whom that affects."""
     if removal.key.kind == "package":
-        return removal.former is None and removal.key.identity in _SUDO_PACKAGES
+        return removal.former is None and removal.key.identity.partition(":")[0] in _SUDO_PACKAGES
     return removal.key.kind == "sudoers_rule" or bool(_SUDO_RULES.fullmatch(removal.key.id.file))
 
 
@@ -118,7 +125,8 @@ def _account_of(removal: Removal, outcome: RemovalAnswer) -> str:
 async def _login_of(connect: DirectAccess, route: JsonObject) -> _Login:
     """Ask the host, since the user may come from ssh's configuration or from a plugin."""
     with suppress(HostUnreachable, RunnerError, ValueError):  # the login then counts as unknown
-        result = await connect.probing({**route, "ansible_become": False}).raw("id -un; id -Gn")
+        remote = connect.probing({**route, "ansible_become": False})
+        result = await remote.raw("id -un; id -Gn")
         *_, user, groups = str(result["stdout"]).splitlines()
-        return _Login(user, groups.split())
+        return _Login(user, groups.split(), await remote.offered_keys())
     return _Login()

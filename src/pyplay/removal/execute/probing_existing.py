@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.ledger.runs import read_runs
 from pyplay.plan.model.removals import Disposition
-from pyplay.removal.common.dispositions import left_in_place
+from pyplay.removal.common.dispositions import as_existing, left_in_place
+from pyplay.removal.common.existing import with_existing_name
 from pyplay.removal.execute.probing import probe
 
 if TYPE_CHECKING:
@@ -20,16 +21,31 @@ if TYPE_CHECKING:
 
 
 def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) -> list[Removal]:
-    """Like `probe`. A line that stays because it existed before gets the diff of its removal, which has its text."""
+    """Like `probe`. A resource that existed before stays if its host shows that it is not safe to delete."""
     probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
-    # A host refuses to delete a file that a package ships. If pyplay has changed it, it is restored as usual.
-    if refused := {each.key for each in probed if each.existing and each.remains and _was_changed(each)}:
-        removals = [_restoring(each) if each.key in refused else each for each in removals]
+    refused = {each.key for each in probed if _is_needed_to_log_in(each) or (_is_refused(each) and _was_changed(each))}
+    if refused:  # the other removals may depend on these
+        removals = [_without_deleting(each) if each.key in refused else each for each in removals]
         probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
-    lines = [each for each in probed if each.key.kind == "part" and each.advice.existing_name]
-    trials = [replace(each, disposition=Disposition.REMOVE) for each in lines if each.entry.may_show_text]
-    diffs = {each.key: each.probe.diff for each in probe(remover, trials, diff=True)}
-    return [each.with_probe(diff=diffs[each.key]) if each.key in diffs else each for each in probed]
+    return _with_tried_advice(remover, probed)
+
+
+def _with_tried_advice(remover: Remover, removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals`, without advice that would not work. A line gets the diff of its removal, for its text."""
+    advised = (each for each in removals if each.advice.existing_name and each.machine not in remover.unreachable)
+    trials = [replace(as_existing(each), matched_by=each.advice.existing_name) for each in advised]
+    lines = [each for each in trials if _shows_line(each)]
+    others = [each for each in trials if not _shows_line(each)]
+    tried = {each.key: each for each in (*probe(remover, lines, diff=True), *probe(remover, others))}
+    result: list[Removal] = []
+    for removal in removals:
+        trial = tried.get(removal.key)
+        if trial is None:
+            result.append(removal)
+        else:
+            name = "" if _is_needed_to_log_in(trial) or _is_refused(trial) else trial.matched_by
+            result.append(with_existing_name(removal, name).with_probe(diff=trial.probe.diff))
+    return result
 
 
 def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
@@ -60,5 +76,22 @@ def _was_changed(removal: Removal) -> bool:
     return removal.key.kind == "path" and bool(removal.entry.original and removal.kept)
 
 
-def _restoring(removal: Removal) -> Removal:
-    return replace(removal, disposition=Disposition.RESTORE, former=removal.entry.original, existing=False, force=False)
+def _shows_line(removal: Removal) -> bool:
+    return removal.key.kind == "part" and removal.entry.may_show_text
+
+
+def _is_refused(removal: Removal) -> bool:
+    """Whether the host keeps a resource that existed before, for example because a package ships it."""
+    return removal.existing and removal.remains
+
+
+def _is_needed_to_log_in(removal: Removal) -> bool:
+    return bool(removal.matched_by) and removal.probe.may_lock_out
+
+
+def _without_deleting(removal: Removal) -> Removal:
+    """Return `removal` changed so that its resource stays. A path that pyplay has changed is restored as usual."""
+    removal = replace(removal, existing=False, matched_by="", force=False)
+    if _was_changed(removal):
+        return replace(removal, disposition=Disposition.RESTORE, former=removal.entry.original)
+    return left_in_place(removal, "pyplay's login may need it, so only its exact key removes it")

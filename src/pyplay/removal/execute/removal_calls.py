@@ -297,6 +297,11 @@ class RemovalCall:
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         call = ModuleUndo(removal, arguments, undo_data, self._directories_to_check(removal))
         if removal.key.kind == "service":
+            if removal.matched_by and self._check:
+                item = {"kind": "system_service", "id": removal.key.identity}
+                [outcome] = await self._remove_by_undo_module(remote, [item])
+                if not outcome.is_complete:
+                    return outcome
             return await self._revert_service(remote, removal, call, undo_data.get("links"))
         if removal.returns:
             if refusal := await self._refusal_for_taken_id(remote, removal):

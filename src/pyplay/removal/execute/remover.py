@@ -295,6 +295,7 @@ class Remover:
             answered = list(zip(requested[machine], answer, strict=False))
             changed = [removal for removal, outcome in answered if outcome.status is Status.DONE]
             if guard and changed:
+                guard.with_removals.add(machine)
                 name = f"to {describe(changed[-1].entry)}"
                 if open_play and machine in open_play.hosts:
                     guard.changed(machine, open_play.hosts[machine], name, open_play.play, open_play.run)

@@ -60,6 +60,7 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "with_data": removal.with_data and (is_home or removal.force or kind == "package"),
         "force": removal.force,
         "existing": removal.existing,
+        "is_inexact": bool(removal.matched_by),
         "returns": removal.returns,
         "has_handlers": any(claim.notify for claim in removal.claims),
         # What a directory held when the user saw the removal. It stays if it has more.

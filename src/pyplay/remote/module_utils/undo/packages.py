@@ -14,7 +14,7 @@ from pyplay.remote.module_utils import files, phrases
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.packaging import apt, dnf
 from pyplay.remote.module_utils.resources import deb, rpm
-from pyplay.remote.module_utils.undo import units
+from pyplay.remote.module_utils.undo import shipped, units
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
 
 _GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
@@ -34,6 +34,8 @@ def undo(context, items):
     outcomes = {}
     for name, item in to_remove.items():
         objection = item.get("neighbours") and units.needed_by_service(item, manager.files(name))
+        if item.get("is_inexact") and not objection:
+            objection = shipped.needed_by_system(context.module, name, manager.files(name))
         if objection:
             outcomes[name] = objection
     outcomes.update(_still_wanted(manager, to_remove))

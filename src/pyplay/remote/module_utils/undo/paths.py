@@ -171,8 +171,7 @@ def _remove(target, item):
     # After `ledger own`, nothing shows that pyplay wrote the file.
     is_unproven = stat.S_ISREG(target.file_stat.st_mode) and "written" not in item["kept"] and not item.get("force")
     if item.get("existing") or is_unproven:
-        shipped.check(target.context.module, target.path)
-        shipped.check_generated(item, target.path)
+        shipped.check(target.context.module, item)
     lost = None
     if item.get("with_data") and stat.S_ISDIR(target.file_stat.st_mode):
         if not item.get("force") and not _has_owner(target, item["applied"].get("owner", "")):

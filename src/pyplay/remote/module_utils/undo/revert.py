@@ -15,6 +15,7 @@ The argument `items` lists the resources. Each item has these keys:
   answer then has the suffixes of those `tables`.
 - `force`: whether it is removed even if it has changed.
 - `existing`: whether it existed before the first apply. Such a path stays if a package ships it.
+- `is_inexact`: whether a role, a task or a pattern names such a resource, and not its exact key.
 - `returns`: whether it comes back after a removal.
 - `options`: for a package, the options of its task that configure dnf.
 - `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
@@ -33,7 +34,17 @@ from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.readability import barrier_of
 from pyplay.remote.module_utils.resources import part, sysctl
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
-from pyplay.remote.module_utils.undo import account_checks, checkouts, groups, packages, parts, paths, units, users
+from pyplay.remote.module_utils.undo import (
+    account_checks,
+    checkouts,
+    groups,
+    packages,
+    parts,
+    paths,
+    shipped,
+    units,
+    users,
+)
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
 OPTIONS = {
@@ -53,6 +64,7 @@ _UNDOERS.update(path=paths, checkout=checkouts, group=groups, user=users)
 _CHECKS = {
     "home": account_checks.report_home,
     "account_id": account_checks.check_id_is_free,
+    "system_service": shipped.check_service,
     "unit_links": units.set_links,
 }
 _MAX_SIZE = 8000000  # characters of diffs or undo data in one answer

@@ -1,40 +1,89 @@
-"""Check whether an installed package ships or generates a path, which a removal must then not delete."""
+"""Check whether an installed package ships or generates a path or a service, which a removal must then leave."""
 
 import glob
 import os
 import re
+import sys
+from functools import lru_cache
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.module import Module
 from pyplay.remote.module_utils.undo import units
-from pyplay.remote.module_utils.undo.context import LeftInPlace
+from pyplay.remote.module_utils.undo.context import DONE, LeftInPlace, UndoContext
 
 _UCF_REGISTRY = "/var/lib/ucf/registry"  # the files that packages install with ucf, such as sshd_config
+_BASE_PRIORITIES = ("required", "important", "standard")  # of the Debian packages that every installation has
+_STARTS_EARLY = re.compile(rb"(?m)^(DefaultDependencies=(no|false)|Before=.*\bnetwork)")
+_NEEDS_KEY = "%s, so only its exact key removes it"
 
 
-def check(module: Module, path: str) -> None:
-    """Raise LeftInPlace if a package of dpkg or rpm ships `path`, which has no link among its directories."""
+def check(module: Module, item: dict) -> None:
+    """Raise LeftInPlace if a package ships or generates the path of `item`, which has no link among its directories.
+
+    For dpkg, the only trace of postfix's main.cf is its name in the install script. The exact key removes such a file,
+    unless a service of its package is still managed.
+    """
+    path = item["id"]
+    package = _package_of(module, path)
+    if package:
+        raise LeftInPlace("it belongs to the package %s" % package)
+    if item.get("is_inexact") and _has_own_python([path]):
+        raise LeftInPlace(_NEEDS_KEY % "pyplay runs with this Python")
+    mention = re.compile(rb"%s(?![\w./-])" % re.escape(os.fsencode(path)))
+    for listing, script in _install_scripts(module) if item.get("is_inexact") or item.get("neighbours") else ():
+        if not mention.search(script):
+            continue
+        objection = listing and units.needed_by_service(item, os.fsdecode(files.read_bytes(listing)).splitlines())
+        if objection:
+            raise objection
+        if item.get("is_inexact"):
+            raise LeftInPlace(_NEEDS_KEY % "the install script of a package names it")
+
+
+def check_service(context: UndoContext, item: dict) -> str:
+    """Return DONE, or raise LeftInPlace if the unit of `item` belongs to the base system, its boot or its network."""
+    module = context.module
+    is_system = item["id"].endswith((".mount", ".swap"))
+    for path in units.files_of(item["id"]):
+        package = _package_of(module, path)
+        if package and (_STARTS_EARLY.search(files.read_bytes(path)) or _priority(module, package) in _BASE_PRIORITIES):
+            is_system = True
+    if is_system:
+        raise LeftInPlace(_NEEDS_KEY % "it is a system service")
+    return DONE
+
+
+def needed_by_system(module: Module, package: str, paths: list) -> object:
+    """Return a LeftInPlace if `package`, which has `paths`, is of the base system or has pyplay's Python, else None."""
+    is_needed = _has_own_python(paths) or _priority(module, package) in _BASE_PRIORITIES
+    return LeftInPlace(_NEEDS_KEY % "it is a system package") if is_needed else None
+
+
+def _has_own_python(paths: list) -> bool:
+    return not {sys.executable, os.path.realpath(sys.executable)}.isdisjoint(paths)
+
+
+@lru_cache(maxsize=1)
+def _install_scripts(module: Module) -> list:
+    """Return the text of each install script, after the path of its package's list of files if it has one."""
+    paths = glob.glob("/var/lib/dpkg/info/*.p*inst")
+    scripts = [(os.path.splitext(path)[0] + ".list", files.read_bytes(path)) for path in paths]
+    if module.find_program("rpm"):
+        scripts.append(("", os.fsencode(module.run_command(["rpm", "--query", "--all", "--scripts"])[1])))
+    return scripts
+
+
+def _package_of(module: Module, path: str) -> str:
     names = [path]
     if path.startswith("/usr/") and os.path.realpath(os.path.dirname(path[4:])) == os.path.dirname(path):
         names.append(path[4:])  # a package may list /usr/lib/x as /lib/x
-    for name in names:
-        package = _deb_package(module, name) or _rpm_package(module, name)
-        if package:
-            raise LeftInPlace("it belongs to the package %s" % package)
+    return next(filter(None, (_deb_package(module, name) or _rpm_package(module, name) for name in names)), "")
 
 
-def check_generated(item: dict, path: str) -> None:
-    """Raise LeftInPlace if the package of a service that is still managed sets up `path` when it is installed.
-
-    rpm lists such a file, as a ghost. For dpkg, the only trace of postfix's main.cf is its name in the install script.
-    """
-    mention = re.compile(rb"%s(?![\w./-])" % re.escape(os.fsencode(path)))
-    for script in glob.glob("/var/lib/dpkg/info/*.postinst") if item.get("neighbours") else ():
-        if mention.search(files.read_bytes(script)):
-            listing = files.read_bytes(os.path.splitext(script)[0] + ".list")
-            objection = units.needed_by_service(item, os.fsdecode(listing).splitlines())
-            if objection:
-                raise objection
+def _priority(module: Module, package: str) -> str:
+    if not module.find_program("dpkg-query"):
+        return ""
+    return module.run_command(["dpkg-query", "--show", "--showformat=${Priority}", package])[1]
 
 
 def _deb_package(module: Module, path: str) -> str:

@@ -19,7 +19,7 @@ def _real(path):
     return os.path.join(os.path.realpath(os.path.dirname(path)), os.path.basename(path))
 
 
-def _files_of(unit):
+def files_of(unit):
     """Return the files that define a unit: its own, the template of an instance, or an init script."""
     stem, _, suffix = unit.rpartition(".")
     names = [unit] + ([stem.partition("@")[0] + "@." + suffix] if "@" in stem else [])
@@ -31,7 +31,7 @@ def defined_by(paths: list) -> list:
     """Return the units that have no other file than some of `paths`."""
     removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
     names = {os.path.basename(path) + (".service" if "/init.d/" in path else "") for path in removed}
-    return sorted(name for name in names if set() < _files_of(name) <= removed)
+    return sorted(name for name in names if set() < files_of(name) <= removed)
 
 
 def running(module: object, paths: list) -> list:
@@ -77,7 +77,7 @@ def needed_by_service(item, paths):
     """
     removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
     for unit in (name for kind, name in item.get("neighbours", ()) if kind != "package"):
-        defining = _files_of(unit)
+        defining = files_of(unit)
         if defining and defining <= removed:
             return LeftInPlace("service %s needs it" % unit, [unit])
     return None

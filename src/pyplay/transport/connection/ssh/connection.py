@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import base64
+import hashlib
 import socket
 import struct
 from typing import TYPE_CHECKING, Any, cast
@@ -62,6 +63,13 @@ class SshConnection:
         self._login_lock = asyncio.Lock()
         self._failure: HostUnreachable | None = None  # from the last failed additional login
         self._closed = False
+
+    @property
+    def offered_keys(self) -> set[str]:
+        """The SHA-256 fingerprints of the keys with which the login may have been made."""
+        pairs: Sequence[asyncssh.SSHKeyPair] = self._connections[0].get_extra_info("offered_keys")
+        digests = (hashlib.sha256(pair.key_public_data).digest() for pair in pairs)
+        return {"SHA256:" + base64.b64encode(digest).decode().rstrip("=") for digest in digests}
 
     @property
     def alive(self) -> bool:

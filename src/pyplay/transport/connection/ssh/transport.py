@@ -173,9 +173,11 @@ class SshTransport:
             try:
                 login = self._open(options, target, known, offered, jump_slot, client_factory, proxy_errors)
                 try:
-                    return await await_login(
+                    connection = await await_login(
                         login, lambda: any(client.keys_exchanged for client in clients), target.connect_timeout
                     )
+                    connection.set_extra_info(offered_keys=offered.keys)
+                    return connection
                 finally:
                     if clients and clients[-1].new_key is not None:  # this adds it to the known hosts
                         await self._credentials.decide_trust(options, target, clients[-1].new_key)
