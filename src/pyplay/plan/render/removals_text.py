@@ -155,7 +155,7 @@ def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -
         for removal in group["removals"]:
             if "declared_by" in removal:
                 by_owner[removal["declared_by"], bool(removal["prune_existing"])].append((group["hosts"], removal))
-    for (owner, has_advice), left in by_owner.items():
+    for (owner, has_advice), left in sorted(by_owner.items(), key=lambda pair: pair[0]):
         hosts = host_names.of([*dict.fromkeys(host for hosts, _ in left for host in hosts)])
         resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
         names = sorted({removal["prune_existing"] for _, removal in left})

@@ -73,34 +73,29 @@ def _install_scripts(module: Module) -> list:
     return scripts
 
 
+@lru_cache(maxsize=1)
+def _packages_by_path(module: Module) -> dict:
+    """Return the package of each path that dpkg, ucf or rpm lists. One query for each path would be much slower."""
+    rows = files.read_bytes(_UCF_REGISTRY).splitlines() if os.path.isfile(_UCF_REGISTRY) else []
+    if module.find_program("rpm"):
+        query = ["rpm", "--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\\n]"]
+        rows += os.fsencode(module.run_command(query)[1]).splitlines()
+    packages = {path.strip(): package for package, _, path in (row.partition(b" ") for row in rows)}
+    for listing in glob.glob(b"/var/lib/dpkg/info/*.list"):
+        package = os.path.splitext(os.path.basename(listing))[0]
+        packages.update(dict.fromkeys(files.read_bytes(listing).splitlines(), package))
+    return packages
+
+
 def _package_of(module: Module, path: str) -> str:
-    names = [path]
+    packages = _packages_by_path(module)
+    package = packages.get(os.fsencode(path))
     if path.startswith("/usr/") and os.path.realpath(os.path.dirname(path[4:])) == os.path.dirname(path):
-        names.append(path[4:])  # a package may list /usr/lib/x as /lib/x
-    return next(filter(None, (_deb_package(module, name) or _rpm_package(module, name) for name in names)), "")
+        package = package or packages.get(os.fsencode(path[4:]))  # a package may list /usr/lib/x as /lib/x
+    return os.fsdecode(package or b"")
 
 
 def _priority(module: Module, package: str) -> str:
     if not module.find_program("dpkg-query"):
         return ""
     return module.run_command(["dpkg-query", "--show", "--showformat=${Priority}", package])[1]
-
-
-def _deb_package(module: Module, path: str) -> str:
-    if not module.find_program("dpkg-query"):
-        return ""
-    listing = module.run_command(["dpkg-query", "--search", re.sub(r"([*?[\\])", r"\\\1", path)])[1]
-    for line in listing.splitlines():
-        packages = line.partition(": ")[0]
-        if " " not in packages.replace(", ", ""):  # the other lines describe diversions
-            return packages.partition(",")[0]
-    registry = os.fsdecode(files.read_bytes(_UCF_REGISTRY)) if os.path.isfile(_UCF_REGISTRY) else ""
-    rows = (line.split(None, 1) for line in registry.splitlines())
-    return next((row[0] for row in rows if row[1:] == [path]), "")
-
-
-def _rpm_package(module: Module, path: str) -> str:
-    if not module.find_program("rpm"):
-        return ""
-    rc, out, _ = module.run_command(["rpm", "--query", "--queryformat", "%{NAME}\\n", "--file", path])
-    return "" if rc else out.partition("\n")[0]
