@@ -16,6 +16,7 @@ from pyplay.base.source.vault import Secret
 from pyplay.language.inventory.patterns import select_names, split_pattern
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, truth
@@ -43,14 +44,15 @@ class Renderer:
         """Return `raw` with its templates rendered. Raises TemplateError."""
         if raw is None or isinstance(raw, (bool, int, float)) or (isinstance(raw, str) and not is_template(raw)):
             return raw
-        return self._variables.templar(host, self._play, task).resolve(raw)
+        return self._templar(host, task).resolve(raw)
 
     def vars_file_name(self, raw: Any, host: str, earlier: Variables) -> Any:
         """Render a name in `vars_files`, given the variables of the `earlier` files. Raises TemplateError."""
         if not is_template(raw):
             return raw
         templar = self._variables.templar(host, self._play, None)
-        return templar.with_scope(cast("VariableScope", templar.scope).for_vars_file(earlier)).resolve(raw)
+        scope = cast("VariableScope", templar.scope).for_vars_file(earlier)
+        return templar.with_scope(scope).at(Stage.UNCONNECTED).resolve(raw)
 
     def keep_secret(self, text: str) -> None:
         """Mask `text` in all output from now on."""
@@ -121,11 +123,11 @@ class Renderer:
         conditions = list(when)
         if not conditions:
             return True
-        templar = self._templar_without_connection(host, task)
+        templar = self._templar(host, task)
         return all(templar.condition(condition) for condition in conditions)
 
-    def _templar_without_connection(self, host: str | None, task: Task) -> Templar:
-        """Return the templar for names and meta tasks, which see no connection defaults, as in ansible-core."""
+    def _templar(self, host: str | None, task: Task | None) -> Templar:
+        """Return a templar without connection defaults, which only workers have, as in ansible-core."""
         return self._variables.templar(host, self._play, task, connected=False)
 
     def tags(self, task: Task) -> list[str]:
@@ -150,7 +152,7 @@ class Renderer:
         if raw is None:
             return item
         try:
-            return self._variables.templar(host, self._play, task).with_vars(item_vars).resolve(raw)
+            return self._templar(host, task).with_vars(item_vars).resolve(raw)
         except AuthorError:
             return item
 
@@ -163,7 +165,7 @@ class Renderer:
         text = task.name
         if text is not None and task.kind is not TaskKind.META and is_template(text):
             try:
-                value = self._templar_without_connection(host, task).resolve(text)
+                value = self._templar(host, task).resolve(text)
                 # during planning, str() raises for a value that is not known yet
                 text = "" if value is None or value is OMIT else str(value)
             except AuthorError:
@@ -177,7 +179,7 @@ class Renderer:
         error_count = 0
         for part in _EXPRESSION.split(text):
             try:
-                shown.append(str(self._templar_without_connection(host, task).resolve(Trusted(part, origin_of(text)))))
+                shown.append(str(self._templar(host, task).resolve(Trusted(part, origin_of(text)))))
             except AuthorError as error:
                 error_count += 1
                 shown.append(f"<< error {error_count} - {error.diagnostics[0].message} >>")

@@ -8,6 +8,7 @@ from pyplay.base.blocking import without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.source.text import origin_of
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.hosts import option_sources
@@ -71,6 +72,8 @@ class DestinationResolver:
         """Return the reader of the connection and become options."""
         request, context = self._request, self._context
         there = context.variables.templar(request.target, request.play, request.task)
+        if delegated := request.target != request.owner:
+            there = there.at(Stage.KEYWORDS, request.target)
         from pyplay.tasks.hosts.connection_options import OptionReader  # noqa: PLC0415
 
         return OptionReader(
@@ -80,7 +83,7 @@ class DestinationResolver:
             context.options,
             context.settings,
             defined=defined_names(there.scope, request.overlay),
-            delegated=request.target != request.owner,
+            keyword_templar=request.templar if delegated else None,
             engines=context.engines,
             plugins=self._plugins,
         )

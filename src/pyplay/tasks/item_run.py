@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, final
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
-from pyplay.base.source.reads import check_user_written
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.action_runner import ActionRunner
 from pyplay.tasks.actions.base import NO_LOG_KEY, REQUEST_KEY, ActionCall, ActionFailed, ActionRefused
@@ -23,7 +23,6 @@ from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.values import add_notices, author_failure, explain, variable
 from pyplay.tasks.deadline import DEADLINE
-from pyplay.tasks.delegate_vars import delegate_connection_vars, delegated_vars
 from pyplay.tasks.hand_over import Choice, handed_over, own_action
 from pyplay.tasks.hosts.become_options import may_have_unknown_become
 from pyplay.tasks.hosts.option_sources import OptionSources, defined_names
@@ -36,6 +35,7 @@ from pyplay.tasks.keywords import (
     check_values,
     delay_of,
     delegate_of,
+    delegated_vars,
     first_false,
     flag,
     inherited_if_omitted,
@@ -103,7 +103,6 @@ class ItemRun:
         self.item_vars, self.loop_state, self._register, self._on_retry = item_vars, loop_state, register, on_retry
         self.gate, self._named_by_data, self.unexpected_facts = gate, False, set[str]()
         self._when_checked, self.outcome = private is not None, ItemOutcome({}, private=bool(private))
-        self._delegate_variables: dict[str, Any] | None = None
         self.arguments: ModuleOptions | None = None
         self.overrides: Mapping[str, Any] | None = None
         self.facts_owner, self._parts = host, NO_PARTS
@@ -137,28 +136,10 @@ class ItemRun:
 
     def templar(self) -> Templar:
         """Return a templar with the item's variables and the values that the task has registered or set so far."""
-        overlay = self.overlay()
-        if self.outcome.delegate:
-            if self._delegate_variables is None:
-                self._delegate_variables = self._variables_of(self.outcome.delegate, overlay)
-            overlay = {**self._delegate_variables, **overlay}
-        templar = self.base.with_vars(overlay) if overlay else self.base
+        overlay, delegate = self.overlay(), self.outcome.delegate
+        templar = self.base.at(Stage.KEYWORDS, delegate) if delegate else self.base
+        templar = templar.with_vars(overlay) if overlay else templar
         return templar.with_vars(self.overrides) if self.overrides else templar
-
-    def _variables_of(self, delegate: str, overlay: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the delegate's connection variables. Raises OptionsError if host data chose its connection."""
-        context = self.context
-        there = context.variables.templar(delegate, self.play, self.task).scope
-        names = defined_names(there, {})
-        if "ansible_connection" in names:
-            check_user_written("ansible_connection", there.get("ansible_connection"))
-        transport = str(context.options.connection or context.settings.transport)
-        return delegate_connection_vars(
-            delegate,
-            defined_names(self.base.scope, overlay),
-            names,
-            "ssh" if transport == "smart" else transport,
-        )
 
     def overlay(self) -> dict[str, Any]:
         """Return the variables that override all others: from earlier items, from this item, and from the delegate."""
@@ -216,7 +197,8 @@ class ItemRun:
         context, overlay = self.context, self.overlay()
         there = context.variables.templar(self.target, self.play, self.task) if self.outcome.delegate else self.base
         templar, defined = there.with_vars(overlay) if overlay else there, defined_names(there.scope, overlay)
-        sources = OptionSources(self.target, templar, self.task, context.options, context.settings, defined)
+        own = self.templar() if self.outcome.delegate else None
+        sources = OptionSources(self.target, templar, self.task, context.options, context.settings, defined, own)
         return context.hand_over.choose(sources)
 
     async def evaluate_no_log(self, templar: Templar) -> AuthorError | None:

@@ -18,6 +18,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.fields import READERS, BadValueError
 from pyplay.language.playbook.keywords import DESTINATION, TASK, Takes, keywords_of
 from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, resolve_keyword, truth
 
@@ -31,7 +32,7 @@ _DEBUGGER_VALUES = ("always", "never", "on_failed", "on_unreachable", "on_skippe
 _DEFAULT_RETRIES = 3
 _DEFAULT_DELAY = 5.0  # seconds
 _MAX_TIMEOUT = 100_000_000  # seconds; the same limit as in ansible-core 2.21
-_TEXT_KEYWORDS = tuple(row.field for row in DESTINATION if row.takes is Takes.TEXT)
+_TEXT_KEYWORDS = tuple(row.field for row in DESTINATION if row.takes is Takes.TEXT and row.field != "delegate_to")
 _TYPED_KEYWORDS = tuple(
     row for row in keywords_of(TASK).values() if row.takes in (Takes.BOOL, Takes.INT, Takes.NUMBER)
 )  # fmt: skip
@@ -119,8 +120,9 @@ def lenient_flag(templar: Templar, raw: Any, keyword: str) -> bool:
 def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> FalseCondition | None:
     """Return the first of `conditions` that does not hold, or None if all do.
 
-    Error messages are prefixed with `keyword`.
+    Error messages are prefixed with `keyword`. Any condition but `when` is evaluated after the action.
     """
+    templar = templar if keyword == "when" else templar.at(Stage.ACTION)
     for condition in conditions:
         try:
             verdict = logged((keyword, str(condition)), templar.check, condition)
@@ -161,6 +163,7 @@ def timeout_of(templar: Templar, task: Task) -> float | None:
 
 def delegate_of(templar: Templar, task: Task) -> str | None:
     """Return the name of the task's delegate. Raises PlaybookError if the value is not a host name."""
+    templar = templar.at(Stage.UNCONNECTED)
     raw = inherited_if_omitted(templar, task.delegate_to, task.outer.get("delegate_to", ()))
     value = logged(("delegate_to",), resolve_keyword, templar, raw, "delegate_to")
     if raw is None or value is OMIT:  # a template that returns null is an error, as in ansible-core
@@ -170,12 +173,19 @@ def delegate_of(templar: Templar, task: Task) -> str | None:
     return str(value)
 
 
+def delegated_vars(delegate: str) -> dict[str, Any]:
+    """Return `ansible_delegated_vars`: the delegate's variables, or a minimal set if it is not in the inventory."""
+    name = json.dumps(delegate)
+    fallback = f"{{'inventory_hostname': {name}, 'ansible_host': {name}}}"
+    return {delegate: Trusted(f"{{{{ hostvars[{name}] | default({fallback}) }}}}")}
+
+
 def address_of(templar: Templar, delegate: str | None, host: str) -> str | None:
-    """Return the delegate's `ansible_host` for result lines, or None if there is none to show."""
+    """Return the delegate's address for result lines, or None if there is none to show."""
     if delegate is None or delegate == host:
         return None
-    # an f-string would need every brace doubled
-    text = Trusted("{{ hostvars[%s].ansible_host | default('') }}" % json.dumps(delegate))  # noqa: UP031
+    there = f"hostvars[{json.dumps(delegate)}]"
+    text = Trusted(f"{{{{ {there}.ansible_ssh_host | default({there}.ansible_host) | default('') }}}}")
     try:
         return str(templar.resolve(text) or "") or None
     except AuthorError:

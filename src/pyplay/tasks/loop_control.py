@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.scope import Stage
 from pyplay.tasks.contract.values import explain
 from pyplay.tasks.keywords import first_false
 from pyplay.tasks.projections import TASK
@@ -81,7 +82,9 @@ class LoopControl:
             return None if ended.result.get(item_vars["ansible_loop_var"]) is item else item
         overlay = self._overlay
         registered = {name: overlay[name] for name in (register, TASK) if name and name in overlay}
-        templar = self._base.with_vars({**self._earlier, **registered, **item_vars})
+        sees_connection = not (self._context.settings.gives_old_values or ended.include or ended.result.get("skipped"))
+        stage = Stage.ACTION if sees_connection else Stage.UNCONNECTED
+        templar = self._base.at(stage, ended.delegate).with_vars({**self._earlier, **registered, **item_vars})
         self._earlier.update(overlay)
         try:
             label = await self._context.evaluator.run(templar.resolve, control.label)
@@ -97,7 +100,8 @@ class LoopControl:
         control = self._task.loop_control
         if control is None or not control.break_when:
             return False
-        evaluate, templar = self._context.evaluator.run, self._base.with_vars({**self._overlay, **item_vars})
+        evaluate = self._context.evaluator.run
+        templar = self._base.at(Stage.ACTION, ended.delegate).with_vars({**self._overlay, **item_vars})
         if await evaluate(conditions.defers_break, templar, control.break_when):
             return False
         try:

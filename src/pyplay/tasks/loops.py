@@ -25,7 +25,7 @@ from pyplay.language.templating.effects import effects_by_name
 from pyplay.language.templating.lazy import LazyMap
 from pyplay.language.templating.old_forms import OldSigns
 from pyplay.language.templating.omit import OMIT
-from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.scope import MISSING, Stage
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.variables.trust import run_tracking_data
 from pyplay.tasks.arguments import sets_variables_from_mapping
@@ -104,6 +104,7 @@ def has_loop(task: Task) -> bool:
 def evaluate_loop(task: Task, templar: Templar) -> Loop:
     """Return the loop of `task`. Raises PlaybookError and templating errors."""
     warnings: list[str] = []
+    templar = templar.at(Stage.UNCONNECTED)
     items_of = partial(logged, ("loop",), _loop_items if task.loop_with is None else _lookup_items)
     with OldSigns(is_stored=True) as signs:
         if sets_variables_from_mapping(task):  # such a task must know whether the user wrote the keys of an item

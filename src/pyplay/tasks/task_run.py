@@ -18,6 +18,7 @@ from pyplay.base.diagnostics.errors import AuthorError, RunnerError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import Activity, LoopStart, TaskResult
@@ -318,7 +319,7 @@ class TaskRun:
         control = self.task.loop_control
         if control is None or not control.pause:
             return
-        pause = await self.context.evaluator.run(self.base.resolve, control.pause)
+        pause = await self.context.evaluator.run(self.base.at(Stage.UNCONNECTED).resolve, control.pause)
         seconds = 0 if pause is OMIT else number(pause, "pause")
         if seconds > 0:
             await self.context.sleep(seconds)
@@ -385,7 +386,9 @@ class TaskRun:
         if finished.looped:
             task_value["loop_result"] = outcome.without_internal_keys(result)
         templar = self._item_templar({**self.templates, **self.last_item_vars, TASK: task_value})
-        register_vars, errors = await self.context.evaluator.run(project, templar, self.templates)
+        register_vars, errors = await self.context.evaluator.run(
+            project, templar.at(Stage.ACTION, finished.delegate), self.templates
+        )
         if errors:
             result.pop("skipped", None)
             result.update(failed=True, msg="; ".join(errors))
@@ -429,7 +432,7 @@ class TaskRun:
         if name is None or not is_template(name):
             return name or ""
         try:
-            return str(self.base.resolve(name))
+            return str(self.base.at(Stage.UNCONNECTED).resolve(name))
         except AuthorError:
             return name
 

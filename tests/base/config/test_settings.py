@@ -39,7 +39,13 @@ def test_every_row_has_a_name_of_its_own_and_a_doc() -> None:
     assert len(set(keys)) == len(keys)
     assert all(row.doc.endswith(".") for row in SETTINGS)
     fields = set(Settings.__annotations__)
-    assert fields - {row.name for row in SETTINGS} == {"config_file", "origins", "warnings", "no_effect"}
+    assert fields - {row.name for row in SETTINGS} == {
+        "config_file",
+        "origins",
+        "general_values",
+        "warnings",
+        "no_effect",
+    }
 
 
 def test_without_anything_the_defaults_hold(place: Path) -> None:

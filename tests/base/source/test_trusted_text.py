@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from pathlib import Path
 
 from pyplay.base.source import text
 
 SOURCE = Path(text.__file__).parents[2]
-MARKING = re.compile(r"(?<!class )\b(?:Trusted|Secret|SelfReference|TemplateKey)\(")
+MARKING = re.compile(r"(?<!class )\b(?:Trusted|Secret|Unconnected|TemplateKey)\(")
 BEFORE_ANY_HOST = re.compile(r"language/inventory/|run/(?!history/|resume/)")
 """This code reads only inventories and the command line."""
 
@@ -29,7 +30,7 @@ REASONS = {
         "language/templating/lookups/variables.py": 1, "language/templating/text_files.py": 1,
         "lifecycle/triggers.py": 1, "removal/reverts.py": 1, "plugins/api/templar.py": 2, "plugins/api/ansible/inventory/data.py": 1, "commands/explain/place.py": 1,
     },
-    "a host's name, but only as a quoted string": {"tasks/delegate_vars.py": 3, "tasks/keywords.py": 1},
+    "a host's name, but only as a quoted string": {"tasks/keywords.py": 2, "language/variables/magic.py": 1},
     "a playbook or a plugin asks for it": {
         "language/templating/filters/marks.py": 1, "plugins/api/ansible/parsing/dataloader.py": 1,
         "plugins/api/ansible/template.py": 1, "plugins/api/ansible/utils/unsafe_proxy.py": 1,
@@ -41,4 +42,4 @@ def test_each_place_that_trusts_a_string_has_a_reason() -> None:
     """Use `Computed` for a rendered value, unless it has to be evaluated."""
     counts = {str(path.relative_to(SOURCE)): len(MARKING.findall(path.read_text())) for path in SOURCE.rglob("*.py")}
     found = {name: count for name, count in counts.items() if count and not BEFORE_ANY_HOST.match(name)}
-    assert found == {name: count for places in REASONS.values() for name, count in places.items()}
+    assert found == sum(map(Counter, REASONS.values()), Counter())

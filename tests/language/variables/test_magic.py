@@ -15,6 +15,7 @@ from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import UndefinedError
 from pyplay.base.source.text import Trusted
 from pyplay.language.inventory.members import short_hostname
+from pyplay.language.templating.scope import Stage
 from pyplay.language.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC
 
 HOSTS = ["h1", "h2.example.com"]
@@ -274,6 +275,35 @@ def test_the_password_that_was_typed_is_data(world: Any, host_vars: dict[str, An
     world.options = replace(world.options, connection_password="{{ typed }}")
     world.inventory.hosts["h1"].own_vars().update(host_vars)
     assert world.render("{{ ansible_password }} {{ ansible_ssh_pass }}", vars={"typed": 1}) == expected
+
+
+@pytest.mark.parametrize(
+    ("stage", "expected"),
+    [(Stage.UNCONNECTED, "- - -"), (Stage.KEYWORDS, "deploy deploy 2200"), (Stage.ACTION, "deploy - 2222")],
+)
+def test_the_outermost_stage_decides_the_defaults(world: Any, stage: Stage, expected: str) -> None:
+    world.settings = Settings(remote_user="deploy", remote_port=2200)
+    templar = world.manager.templar("h1", world.play, world.new_task(port=2222)).at(Stage.ACTION).with_vars({"x": 1})
+    text = " ".join(f"{{{{ ansible_{name} | default('-') }}}}" for name in ("user", "ssh_user", "port"))
+    assert templar.at(stage).resolve(Trusted(text)) == expected
+
+
+def test_a_template_of_the_delegate_is_rendered_with_its_own_variables(world: Any) -> None:
+    world.inventory.hosts["h2.example.com"].own_vars()["ansible_host"] = Trusted("{{ inventory_hostname }}.lan")
+    templar = world.manager.templar("h1", world.play, world.task).at(Stage.KEYWORDS, "h2.example.com")
+    assert templar.resolve(Trusted("{{ ansible_host }}")) == "h2.example.com.lan"
+
+
+def test_a_keyword_may_read_its_own_variable_if_the_host_is_its_own_delegate(world: Any) -> None:
+    task = world.new_task(remote_user=Trusted("{{ ansible_user | default('admin') }}"))
+    templar = world.manager.templar("h1", world.play, task).at(Stage.KEYWORDS, "h1")
+    assert templar.resolve(Trusted("{{ ansible_user }}")) == "admin"
+
+
+def test_a_connection_variable_without_a_default_says_where_to_set_it(world: Any) -> None:
+    with pytest.raises(UndefinedError) as caught:
+        world.render("{{ ansible_user }}")
+    assert "set it in the inventory" in caught.value.diagnostics[0].help
 
 
 def test_hostvars_have_no_default_connection_variables(world: Any) -> None:

@@ -37,7 +37,7 @@ def read(
         options or RunOptions(),
         settings,
         defined=defined_names(templar.scope, {}),
-        delegated=delegated,
+        keyword_templar=templar if delegated else None,
     ).destination()
 
 
@@ -66,7 +66,8 @@ def test_each_level_beats_the_one_before(bench: Bench, level: int) -> None:
         ({"ansible_host": "10.0.0.1"}, "address", "10.0.0.1"),
         ({"ansible_port": "2222"}, "port", 2222),
         ({"text": "ping:\nport: 23"}, "port", 23),
-        ({"text": "ping:\nport: 23", "delegated": True}, "port", None),
+        ({"text": "ping:\nport: 23", "delegated": True}, "port", 23),
+        ({"text": "ping:\nport: 23", "delegated": True, "environ": {"ANSIBLE_REMOTE_PORT": "24"}}, "port", 24),
         ({"ansible_connection": "paramiko"}, "kind", "ssh"),
         ({"ansible_connection": "ansible.builtin.local"}, "kind", "local"),
         ({"text": "ping:\nconnection: local"}, "kind", "local"),

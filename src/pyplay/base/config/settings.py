@@ -736,6 +736,7 @@ class Settings:
     # metadata about how the settings were loaded
     config_file: str | None = None
     origins: Mapping[str, str]
+    general_values: tuple[tuple[str, Any], ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
     no_effect: tuple[str, ...] = ()
 
@@ -772,6 +773,10 @@ class Settings:
         """Whether `group_vars` and `host_vars` are read."""
         return any(name.rpartition(".")[2] == "host_group_vars" for name in self.vars_plugins_enabled)
 
+    def without_ssh(self, name: str) -> Any:
+        """Return the value that the setting `name` has if the sources that apply only to SSH are ignored."""
+        return dict(self.general_values).get(name, getattr(self, name))
+
     def secret_texts(self) -> list[str]:
         """Return the values that output must not show. Of a database's places, only a URL can hold a login."""
         texts = {row.name: getattr(self, row.name) for row in SETTINGS if row.secret}
@@ -792,6 +797,7 @@ def load_settings(environ: Mapping[str, str], cwd: str) -> Settings:
         **loaded.values,
         config_file=loaded.config_file,
         origins=loaded.origins,
+        general_values=tuple(loaded.general_values.items()),
         warnings=loaded.warnings,
         no_effect=loaded.no_effect,
     )

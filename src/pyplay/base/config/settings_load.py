@@ -90,11 +90,13 @@ class LoadedSettings:
     Attributes:
         values: The value of each setting, by name.
         origins: The source of each setting that was set explicitly.
+        general_values: For each setting whose source applies only to SSH, the value that it has without such sources.
         no_effect: The sources that give a non-default value to a setting that pyplay ignores.
     """
 
     values: dict[str, Any] = field(default_factory=dict[str, Any])
     origins: dict[str, str] = field(default_factory=dict[str, str])
+    general_values: dict[str, Any] = field(default_factory=dict[str, Any])
     config_file: str | None = None
     warnings: tuple[Diagnostic, ...] = ()
     no_effect: tuple[str, ...] = ()
@@ -123,6 +125,9 @@ def read_settings(
             if not source and row.name in _OLD_NAMES:
                 ignored = _configured_values(_as_before(row, ""), environ, config)
                 warnings += (_ignored_old_name(name, row, path) for name, _, _ in ignored)
+            if row.name in ("pipelining", "timeout") and "ssh" in source.lower():
+                general = replace(row, env=row.env[:-1], ini=row.ini[:-1])
+                loaded.general_values[row.name] = _read_setting(general, environ, config, parser)[0]
         except InvalidValueError as error:
             errors.append(_invalid_value_error(row, error, path))
             continue

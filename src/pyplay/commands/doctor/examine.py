@@ -37,7 +37,7 @@ from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.playbook.places import search_path
 from pyplay.language.playbook.unused_plugins import unused_plugins
-from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.scope import MISSING, unwrapped
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.variables.log import LogWriter
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
@@ -360,12 +360,12 @@ class _Examination(Reachable):
         self._variables(play.file_vars)
         defaults = {"connection": project.settings.transport, "become": project.settings.become_method}
         for host in hosts:
-            scope: Any = variables.templar(host, play, connected=False).scope
+            scope = variables.templar(host, play, connected=False).scope
             for kind, variable in _ROUTE_VARIABLES.items():
                 name = scope.get(variable)
                 self._plugins.named(kind, defaults[kind] if name is MISSING else name, f"host {host}")
             self._connections.setdefault(str(scope.get("ansible_connection")), f"host {host}")
-            for values in scope.inventory_vars:
+            for values in unwrapped(scope).inventory_vars:
                 self._variables(values)
 
     def _find_devices(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> None:

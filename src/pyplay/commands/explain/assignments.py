@@ -16,6 +16,7 @@ from pyplay.base.source.text import SourceMap, Trusted, origin_of
 from pyplay.commands.explain.definitions import RANKS, Definition
 from pyplay.language.playbook.places import search_path
 from pyplay.language.playbook.vars_files import choices, places
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.run.reachable import files_like
@@ -45,7 +46,7 @@ def of_play(play: Play, place: Place, read: ReadFile) -> Assignments:
     for entry in play.vars_files:
         is_first = True
         for raw in choices(entry):
-            paths, is_known = _files(raw, place, folders)
+            paths, is_known = _files(raw, place, folders, Stage.UNCONNECTED)
             for path in paths:
                 yield from _defined_in(read(path), "vars_files", PLAY_RANKS[0], certain=is_known and is_first)
             if paths and is_known:
@@ -104,9 +105,9 @@ def _origins(values: Mapping[str, Any]) -> Iterator[Any]:
     return filter(None, (key_origin(values, name) for name in values))
 
 
-def _files(raw: Any, place: Place, folders: Sequence[str]) -> tuple[list[str], bool]:
+def _files(raw: Any, place: Place, folders: Sequence[str], stage: Stage = Stage.KEYWORDS) -> tuple[list[str], bool]:
     """Return the files that the name `raw` may stand for, and whether that name is known."""
-    name = place.value(raw)
+    name = place.value(raw, stage)
     if isinstance(name, Unknown) or "{{" in str(name):
         return files_like(str(raw), folders), False
     paths = (os.path.join(folder, inputs.expanduser(str(name))) for folder in folders)  # noqa: PTH118  # str paths

@@ -18,7 +18,7 @@ from pyplay.base.source.text import Trusted
 from pyplay.base.source.vault import SECRET_SCALARS, VaultText, as_plain
 from pyplay.commands.explain.definitions import RANKS, VAULTED, Definition, hidden, why_first, written_definitions
 from pyplay.language.templating.omit import OMIT
-from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.scope import MISSING, Stage
 from pyplay.language.templating.unknowns.value import (
     AFTER_APPLY,
     Unknown,
@@ -137,17 +137,17 @@ class Place:
 
     is_fact = is_injected
 
-    def value(self, raw: Any) -> Any:
+    def value(self, raw: Any, stage: Stage = Stage.KEYWORDS) -> Any:
         """Return `raw` rendered. What a run would have to compute, or would fail on, is an `Unknown`."""
         try:
-            return self._resolve(raw)
+            return self._resolve(raw, stage)
         except PyplayError as error:
             return find_causing_unknown(error) or Unknown("a template that fails")
 
-    def _resolve(self, raw: Any) -> Any:
+    def _resolve(self, raw: Any, stage: Stage = Stage.KEYWORDS) -> Any:
         self._read.clear()
         self._varies = self._is_random(raw)
-        value = self._templar.resolve(raw if self._shared.reveal else hidden(raw, None))
+        value = self._templar.at(stage).resolve(raw if self._shared.reveal else hidden(raw, None))
         if self._varies:
             return Unknown("a random value or the current time", defined=True)
         # Through `hostvars`, a template reads vault values that `get` never sees.

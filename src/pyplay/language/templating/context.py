@@ -16,7 +16,7 @@ from jinja2.utils import missing
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.reads import check_user_written
-from pyplay.language.templating.scope import MISSING, unwrapped
+from pyplay.language.templating.scope import MISSING, Stage, StagedScope, unwrapped
 
 if TYPE_CHECKING:
     from pyplay.language.templating.rendering import Renderer
@@ -74,6 +74,18 @@ class VarsView(NameView):
 
     def __repr__(self) -> str:
         return "<variables>"
+
+
+class VarsVariable(VarsView):
+    """The variable `vars`, which lacks the defaults of connection variables."""
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self:
+            raise KeyError(name)
+        return super().__getitem__(name)
+
+    def __contains__(self, name: object) -> bool:
+        return StagedScope(self.templar.scope, Stage.UNCONNECTED, None).get(str(name)) is not MISSING
 
 
 def option_variable(variables: Any, name: str) -> Any:

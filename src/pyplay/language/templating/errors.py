@@ -22,7 +22,7 @@ from pyplay.base.source.vault import Secret
 from pyplay.language.collections.homes import home_hint
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.old_forms import OLD_VALUE_HINT, may_have_worked
-from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.scope import ALIASES, MISSING
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
 
 if TYPE_CHECKING:
@@ -78,6 +78,8 @@ def _with_old_value_hint(hint: str, templar: Renderer) -> str:
 
 def _undefined_hint(undefined: Undefined, templar: Renderer) -> str:
     """Return a hint for a variable, attribute or key that is missing, or ""."""
+    if undefined.owner is missing and undefined.name in ALIASES:
+        return "no setting, option or keyword defines it here: set it in the inventory, or use `default`"
     candidates = templar.scope.names() if undefined.owner is missing else _members(undefined.owner)
     hint = did_you_mean(undefined.name, sorted({str(key) for key in candidates})) if undefined.name else ""
     if not hint and _lacks_facts(undefined, templar):

@@ -30,7 +30,7 @@ from jinja2.visitor import NodeTransformer
 from pyplay.base.source.text import SourceList, SourceMap, Trusted, Verbatim, origin_of
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.compiler.codegen import LOOKUP_FUNCTIONS
-from pyplay.language.templating.context import VarsView
+from pyplay.language.templating.context import VarsVariable
 from pyplay.language.templating.lazy import LazyList, LazyMap
 from pyplay.language.templating.literals import MAX_LENGTH, parse_literal
 from pyplay.language.templating.memo import note_impure
@@ -104,7 +104,7 @@ class OldValues:
     @staticmethod
     def as_written(variables: Any) -> Any:
         """Return the `vars` of 2.16, given that of later releases. Compiled templates call this."""
-        if type(variables) is VarsView:
+        if type(variables) is VarsVariable:
             return _WrittenVars(variables.templar)
         return variables  # the user has a variable of their own with that name
 
@@ -245,7 +245,7 @@ def _answer_about_type(kind: str, name: str, subject: Any) -> str | bool | None:
     return None
 
 
-class _WrittenVars(VarsView):
+class _WrittenVars(VarsVariable):
     """The `vars` of 2.16, in which templates are not rendered."""
 
     def __getitem__(self, name: str) -> Any:

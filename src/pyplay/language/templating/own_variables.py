@@ -14,7 +14,7 @@ from pyplay.base.source.reads import SetBy, check_user_written, is_credential, w
 from pyplay.base.source.text import SourceList, SourceMap, origin_of
 from pyplay.language.playbook.action_table import is_builtin_fact
 from pyplay.language.templating.omit import OMIT
-from pyplay.language.templating.scope import MISSING, Scope, ScopeWrapper, unwrapped
+from pyplay.language.templating.scope import MISSING, Scope, ScopeWrapper, Stage, unwrapped
 from pyplay.language.templating.syntax import is_template
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ def read_option(templar: Templar, name: str) -> Any:
     if raw is MISSING or raw is None:
         return None
     check_user_written(name, raw, origin_of(raw))
-    templar = for_option(templar, raw, strict=who_may_set(name) is SetBy.USERS)
+    templar = for_option(templar.at(Stage.UNCONNECTED), raw, strict=who_may_set(name) is SetBy.USERS)
     token = IS_FOR_OPTION.set(True)
     try:
         if is_credential(name):

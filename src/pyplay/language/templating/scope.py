@@ -5,6 +5,8 @@ The scope of a real task is `variables.scope.VariableScope`. This module has the
 
 from __future__ import annotations
 
+from contextvars import ContextVar
+from enum import Enum
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from pyplay.base.source.text import Trusted
@@ -163,11 +165,54 @@ def unwrapped(scope: Scope) -> Any:
     return scope
 
 
-class SelfReference(Trusted):
-    """A template that defines a variable and may also read it. Inside the template, that variable is undefined.
+_ALIAS_GROUPS = (
+    *(
+        (f"ansible_ssh_{name}", f"ansible_{name}")
+        for name in ("host", "user", "port", "timeout", "private_key_file", "pipelining")
+    ),
+    ("ansible_ssh_pass", "ansible_password"),
+    *(
+        (f"ansible_{name}",)
+        for name in ("connection", "connection_user", "module_compression", "shell_executable", "shell_type")
+    ),
+)
+ALIASES = {name: names for names in _ALIAS_GROUPS for name in names}
+"""For each connection variable that has a default, all names of its option. If several are set, the first wins."""
 
-    For example, `remote_user: "{{ ansible_user | default('admin') }}"` defines `ansible_user` for its task. Without
-    this class, it would be reported as a recursive definition.
-    """
+
+class Stage(Enum):
+    """When a template is rendered. That decides which connection variables have a default (`magic.FALLBACKS`)."""
+
+    UNCONNECTED = "names, loops, `delegate_to`, `vars_files`, and the connection variables themselves"
+    KEYWORDS = "arguments, `when`, and the other keywords"
+    ACTION = "template files, `until`, and whatever else is evaluated during or after the action"
+
+
+STAGE: ContextVar[tuple[Stage | None, str | None]] = ContextVar("stage", default=(None, None))
+"""The stage and the delegate for which a variable is being looked up. Without a stage, `KEYWORDS` applies."""
+
+
+class StagedScope(ScopeWrapper):
+    """Passes a stage and a delegate ("" for none) through other wrappers to the task's scope. The outermost apply."""
+
+    __slots__ = ("_delegate", "_stage")
+
+    def __init__(self, base: Scope, stage: Stage, delegate: str | None) -> None:
+        self.base, self._stage, self._delegate = base, stage, delegate
+
+    def get(self, name: str, /) -> Any:
+        """Return the raw value of `name`, or MISSING."""
+        if name not in ALIASES:
+            return self.base.get(name)
+        stage, delegate = STAGE.get()
+        token = STAGE.set((stage or self._stage, self._delegate if delegate is None else delegate))
+        try:
+            return self.base.get(name)
+        finally:
+            STAGE.reset(token)
+
+
+class Unconnected(Trusted):
+    """A template that is rendered at `Stage.UNCONNECTED`, because it defines a connection variable and may read one."""
 
     __slots__ = ()

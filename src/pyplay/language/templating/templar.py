@@ -8,10 +8,10 @@ Source: Ansible 2.19, "Templating"; details observed in ansible-core 2.21.
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any, NoReturn, cast
 
 import jinja2
-from jinja2.utils import missing
 
 from pyplay.base.diagnostics.errors import PyplayError, TemplateError, UndefinedError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -21,7 +21,7 @@ from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted, Ve
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.language.templating import conditional, errors, lookup_call, text_files
 from pyplay.language.templating.atoms import ATOMS, AtomList, Placeholder
-from pyplay.language.templating.context import NameView, VarsView
+from pyplay.language.templating.context import NameView, VarsVariable
 from pyplay.language.templating.identity import IDENTITIES
 from pyplay.language.templating.lazy import LazyCopy, LazyList, LazyMap
 from pyplay.language.templating.lookups.search import find_file, search_directories
@@ -30,7 +30,7 @@ from pyplay.language.templating.noted_reads import NOTED_MAPS, HiddenFacts
 from pyplay.language.templating.old_forms import OldSigns, note_omitted, without_omitted
 from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import MAY_HOLD_INTEGERS, check_integers
-from pyplay.language.templating.scope import MISSING, OverlayScope, SelfReference, unwrapped
+from pyplay.language.templating.scope import MISSING, OverlayScope, Stage, StagedScope, Unconnected, unwrapped
 from pyplay.language.templating.secrecy.hidden import FACTS
 from pyplay.language.templating.secrecy.short import is_from_vault, is_short
 from pyplay.language.templating.secrets import Derived
@@ -56,6 +56,7 @@ _LOGIN_PASSWORDS = frozenset(
     f"ansible_{use}{word}" for use in ("", "ssh_", "become_", "sudo_", "su_") for word in ("pass", "password")
 )
 _DEPRECATED_NAMES = {"play_hosts": "play-hosts", "vars": "vars-dictionary"}
+_SINGLE_EXPRESSION = re.compile(r"\{\{ ([^{}\\]+) \}\}")
 _MAPS = (dict, SourceMap, LazyCopy)
 _LISTS = (list, SourceList)
 
@@ -192,6 +193,10 @@ class Templar:
         """Return a templar in which the unrendered variables `extra` take precedence over all others."""
         return self.with_scope(OverlayScope(extra, self.scope))
 
+    def at(self, stage: Stage, delegate: str | None = None) -> Templar:
+        """Return a templar that has the connection variables of `stage`, and takes their defaults from `delegate`."""
+        return self.with_scope(StagedScope(self.scope, stage, delegate))
+
     def with_scope(self, scope: Scope) -> Templar:
         """Return a templar that sees the variables of `scope` instead."""
         return type(self)(
@@ -293,6 +298,11 @@ class Templar:
         if isinstance(value, Derived):
             self.environment.secrets.add(value)
             return str.__str__(value)
+        if type(value) is Unconnected:
+            note_impure()
+            templar, single = self.at(Stage.UNCONNECTED, ""), _SINGLE_EXPRESSION.fullmatch(value)
+            # An expression keeps its type even under `compat`, so that a port stays a number.
+            return templar.expression(single[1]) if single else templar._render_template(value)  # noqa: SLF001
         if isinstance(value, Trusted):
             return self._render_template(value) if has_template(value) and may_be_evaluated(value) else value
         if type(value) is Verbatim:
@@ -332,7 +342,7 @@ class Templar:
         if name[:8] == _FACT_PREFIX or name in _DEPRECATED_NAMES:
             self._warn_if_deprecated(name, raw)
         if raw is MISSING:
-            return VarsView(self, rendered={}) if name == "vars" else self.environment.function(name)
+            return VarsVariable(self, rendered={}) if name == "vars" else self.environment.function(name)
         kind = raw.__class__
         value = raw if kind in ATOMS else self._render_variable(name, raw)
         if name in _LOGIN_PASSWORDS and isinstance(value, str):
@@ -370,10 +380,6 @@ class Templar:
             return self._recall_or_render(raw, name) if has_template(raw) else raw
         if kind is Computed:
             return raw
-        if kind is SelfReference:
-            note_impure()
-            is_rendering = any(label == name for _, _, label in self.environment.state.stack)
-            return missing if is_rendering else self._render_template(raw, name)
         if name == "hostvars" and isinstance(raw, NameView):
             note_hostvars()
             return raw

@@ -45,6 +45,10 @@ class RunState(Protocol):
         """Return the magic variable `hostvars` as `play` sees it."""
         ...
 
+    def scope(self, host: str | None, play: Play | None, task: Task | None = None) -> LookupContext:
+        """Return the variables that `task` of `play` sees on `host`."""
+        ...
+
 
 class LookupContext(Protocol):
     """The host, play and task for which a variable is looked up. `VariableScope` implements it.

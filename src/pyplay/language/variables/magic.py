@@ -5,13 +5,14 @@ is undefined in that context. There are three tables of getters, with different 
 
 - `MAGIC` overrides all other variables.
 - `HOST_MAGIC` ranks just above inventory variables.
-- `FALLBACKS` applies only if nothing else defines the name.
+- `FALLBACKS` applies only if nothing else defines the name, and depends on the `Stage` of the task.
 
 Source: Ansible documentation, "Special variables". The precedence was observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
 
+import json
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
@@ -22,8 +23,8 @@ from pyplay.language.inventory.members import short_hostname
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.places import search_path
 from pyplay.language.templating.atoms import AtomList
-from pyplay.language.templating.scope import MISSING, Missing, SelfReference
-from pyplay.language.templating.syntax import has_template
+from pyplay.language.templating.scope import ALIASES, MISSING, STAGE, Missing, Stage, Unconnected
+from pyplay.language.templating.syntax import has_template, is_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -163,40 +164,86 @@ def _inventory_sources(scope: LookupContext) -> list[str]:
     return [source if "," in source else inputs.abspath(source) for source in sources]
 
 
-def _alias(alias: str, fallback: Getter) -> Getter:
-    """Return a getter for the variable `alias`, which asks `fallback` if that is undefined."""
-    return lambda scope: fallback(scope) if (value := scope.find(alias)) is MISSING else value
+def connection_default(scope: LookupContext, name: str) -> Any:
+    """Return the value of a connection variable that nothing defines for the task's host, or MISSING.
+
+    It comes from one of the option's variables, which are the delegate's if there is one, or else from `FALLBACKS`.
+    """
+    stage, delegate = STAGE.get()
+    # A delegate's own connection variables can read these three.
+    is_of_delegate = delegate == scope.name and name in ("ansible_host", "ansible_port", "ansible_user")
+    if name in _HIDDEN[stage or Stage.KEYWORDS] and not is_of_delegate:
+        return MISSING
+    target = scope.manager.scope(delegate, scope.play, scope.task) if delegate else scope
+    if name == "ansible_connection_user" and _is_local(target):
+        name = "ansible_user"
+    for alias in ALIASES[name]:
+        raw = target.find(alias)
+        if raw is not MISSING and raw is not None:
+            return MISSING if stage is Stage.UNCONNECTED else _reference(scope, target, alias, raw)
+    value = FALLBACKS[name](target)
+    return MISSING if value is None else value
+
+
+def _reference(scope: LookupContext, target: LookupContext, name: str, raw: Any) -> Any:
+    """Return a raw value that gives `scope` the variable `name` of `target`, which is `raw`."""
+    if raw is scope.find(name):
+        expression = name
+    elif name in scope.manager.hostvars_of(scope.play).get(target.name or "", ()):
+        expression = f"hostvars[{json.dumps(target.name)}].{name}"
+    else:
+        return _as_variable_value(raw)
+    if name.endswith(("_port", "_timeout")) and not isinstance(raw, int):
+        expression += " | int"
+    elif expression == name and not is_template(raw):
+        return raw
+    return Unconnected(f"{{{{ {expression} }}}}")
 
 
 def _address(scope: LookupContext) -> Any:
-    return "127.0.0.1" if scope.host is not None and scope.host.implicit else _as_trusted(scope.name)
+    return (
+        "127.0.0.1"
+        if not _is_delegated() and scope.host is not None and scope.host.implicit
+        else _as_trusted(scope.name)
+    )
 
 
 def _user(scope: LookupContext) -> Any:
     """Return the `remote_user` keyword, or else `--user`, or else the setting."""
     raw = scope.task.remote_user if scope.task is not None else None
     raw = _as_trusted(scope.manager.options.user or scope.manager.settings.remote_user) if raw is None else raw
-    return MISSING if raw is None else _as_variable_value(raw)
+    return _as_variable_value(raw)
 
 
 def _port(scope: LookupContext) -> Any:
-    """Return the setting. As in ansible-core, the `port` keyword does not count."""
-    return scope.manager.settings.remote_port or MISSING
+    raw, setting = scope.task.port if scope.task is not None else None, scope.manager.settings.remote_port
+    if raw is None or not _is_in_ssh_action(scope) or (setting and _is_delegated()):
+        return setting
+    return _as_variable_value(raw)
 
 
-def _password(scope: LookupContext) -> Any:
-    """Return the run's password, which is never templated."""
-    password = scope.manager.options.connection_password
-    return MISSING if password is None else password
+def _pipelining(scope: LookupContext) -> bool:
+    settings = scope.manager.settings
+    return settings.pipelining if _is_in_ssh_action(scope) else settings.without_ssh("pipelining")
+
+
+def _is_delegated() -> bool:
+    return bool(STAGE.get()[1])
+
+
+def _is_in_ssh_action(scope: LookupContext) -> bool:
+    """Whether the options of the SSH connection count. In ansible-core, they do only once it is set up."""
+    return STAGE.get()[0] is Stage.ACTION and not _is_local(scope)
+
+
+def _is_local(scope: LookupContext) -> bool:
+    kind = scope.find("ansible_connection")
+    return (_connection(scope) if kind is MISSING else kind) in ("local", "ansible.builtin.local")
 
 
 def _as_variable_value(raw: Any) -> Any:
-    """Return a keyword's unrendered value, for use as the value of the matching variable.
-
-    The keyword may refer to that same variable, as in `remote_user: "{{ ansible_user | default('admin') }}"`. To avoid
-    endless recursion, a template is wrapped in `SelfReference`. The variable is then undefined inside it.
-    """
-    return SelfReference(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
+    """Return a keyword's unrendered value, which may read the very variable that it defines."""
+    return Unconnected(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
 
 
 def _as_trusted(text: str | None) -> str | None:
@@ -208,11 +255,11 @@ def _as_trusted(text: str | None) -> str | None:
 
 
 def _timeout(scope: LookupContext) -> Any:
-    return scope.manager.options.timeout or scope.manager.settings.timeout
+    return int(scope.manager.options.timeout or scope.manager.settings.without_ssh("timeout"))
 
 
 def _key_file(scope: LookupContext) -> Any:
-    return _as_trusted(scope.manager.options.private_key_file or scope.manager.settings.private_key_file) or MISSING
+    return _as_trusted(scope.manager.options.private_key_file or scope.manager.settings.private_key_file or None)
 
 
 def _connection(scope: LookupContext) -> Any:
@@ -220,7 +267,9 @@ def _connection(scope: LookupContext) -> Any:
     raw = scope.task.connection if scope.task is not None else None
     if isinstance(raw, str) and has_template(raw):
         return _as_variable_value(raw)
-    kind = raw or scope.manager.options.connection or getattr(scope.manager.settings, "transport", None)
+    kind = raw or scope.manager.options.connection
+    if not kind or (kind == "local" and _is_delegated() and STAGE.get()[0] is Stage.KEYWORDS):  # as in ansible-core
+        kind = scope.manager.settings.transport
     return _as_trusted("ssh" if kind in (None, "smart") else str(kind))
 
 
@@ -268,25 +317,28 @@ HOST_MAGIC: dict[str, Getter] = {
 }
 """Host variables that the inventory provides; play and task variables can override them."""
 
-FALLBACKS: dict[str, Getter] = {
+_DEFAULTS: dict[str, Getter] = {
     "ansible_connection": _connection,
-    "ansible_host": _alias("ansible_ssh_host", _address),
-    "ansible_ssh_host": _alias("ansible_host", _address),
-    "ansible_user": _alias("ansible_ssh_user", _user),
-    "ansible_ssh_user": _alias("ansible_user", _user),
-    "ansible_port": _alias("ansible_ssh_port", _port),
-    "ansible_ssh_port": _alias("ansible_port", _port),
-    "ansible_password": _alias("ansible_ssh_pass", _password),
-    "ansible_ssh_pass": _alias("ansible_password", _password),
-    "ansible_timeout": _timeout,
-    "ansible_ssh_timeout": _timeout,
+    "ansible_connection_user": lambda _: None,
+    "ansible_host": _address,
+    "ansible_module_compression": lambda scope: _as_trusted(scope.manager.settings.module_compression),
+    "ansible_password": lambda scope: scope.manager.options.connection_password,
+    "ansible_pipelining": _pipelining,
+    "ansible_port": _port,
     "ansible_private_key_file": _key_file,
-    "ansible_ssh_private_key_file": _key_file,
     "ansible_shell_executable": lambda scope: _as_trusted(scope.manager.settings.executable),
-    "ansible_pipelining": lambda scope: scope.manager.settings.pipelining,
-    "ansible_ssh_pipelining": lambda scope: scope.manager.settings.pipelining,
+    "ansible_shell_type": lambda _: _as_trusted("sh"),
+    "ansible_timeout": _timeout,
+    "ansible_user": _user,
 }
-"""Defaults of connection variables. Tasks see them, but `hostvars` does not. Source: observed in ansible-core."""
+FALLBACKS = {name: _DEFAULTS[names[-1]] for name, names in ALIASES.items()}
+"""Defaults of connection variables, or None. `hostvars` lacks them. Source: observed in ansible-core 2.22."""
+
+_HIDDEN = {
+    Stage.UNCONNECTED: set(FALLBACKS),
+    Stage.KEYWORDS: {"ansible_shell_type"},
+    Stage.ACTION: {"ansible_password", "ansible_connection_user", *(name for name in FALLBACKS if "_ssh_" in name)},
+}
 
 
 _MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys() | FALLBACKS.keys()

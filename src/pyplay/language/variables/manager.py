@@ -16,11 +16,12 @@ from pyplay.language.inventory.members import Host
 from pyplay.language.inventory.varfiles import VarsFiles
 from pyplay.language.playbook.places import search_path, subdirectory
 from pyplay.language.templating.atoms import AtomList
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.untrusted_templates import templar_class
 from pyplay.language.variables.hostvars import HostVars
 from pyplay.language.variables.layers import RoleLayers, StaticVars, role_layers
 from pyplay.language.variables.precedence import build_stack
-from pyplay.language.variables.scope import UnconnectedScope, VariableScope
+from pyplay.language.variables.scope import VariableScope
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -132,16 +133,9 @@ class VariableManager:
         """
         return self._scope(host, play, task, self._host_independent(play, task, with_host=host is not None))
 
-    def _scope(
-        self,
-        host: str | None,
-        play: Play | None,
-        task: Task | None,
-        common: _HostIndependent,
-        scope_class: type[VariableScope] = VariableScope,
-    ) -> VariableScope:
+    def _scope(self, host: str | None, play: Play | None, task: Task | None, common: _HostIndependent) -> VariableScope:
         inventory_host = self.inventory.get_host(host) if host is not None else None
-        return scope_class(
+        return VariableScope(
             self,
             host,
             inventory_host,
@@ -157,13 +151,11 @@ class VariableManager:
         If `connected` is false, connection variables such as `ansible_host` have no default values.
         """
         common = self._host_independent(play, task, with_host=host is not None)
-        return self._templar_class(
-            self.environment,
-            self._scope(host, play, task, common, VariableScope if connected else UnconnectedScope),
-            search_path=common.search_path,
-            basedir=play.basedir,
-            subdir=subdirectory(task),
+        scope = self._scope(host, play, task, common)
+        templar = self._templar_class(
+            self.environment, scope, search_path=common.search_path, basedir=play.basedir, subdir=subdirectory(task)
         )
+        return templar if connected else templar.at(Stage.UNCONNECTED)
 
     def hostvars_of(self, play: Play | None) -> HostVars:
         """Return the magic variable `hostvars` for `play`."""

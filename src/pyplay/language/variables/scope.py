@@ -17,7 +17,7 @@ from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceMap, origin_of
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import is_template
-from pyplay.language.variables.magic import FALLBACKS, MAGIC, may_be_injected
+from pyplay.language.variables.magic import FALLBACKS, MAGIC, connection_default, may_be_injected
 from pyplay.language.variables.precedence import FACTS, UNEXPECTED_FACTS, stack_for_vars_file
 from pyplay.language.variables.store import LOCAL_FACTS
 
@@ -78,7 +78,7 @@ class VariableScope:
                 return value
         value = self.find(name)
         if value is MISSING and name in FALLBACKS and self.play is not None and self.name is not None:
-            return FALLBACKS[name](self)
+            return connection_default(self, name)
         return value
 
     def find(self, name: str) -> Any:
@@ -213,16 +213,6 @@ def _merged(name: str, layers: Iterable[tuple[Layer, Values]]) -> Any:
     for value in reversed(values_found):
         result = merge(result, cast("Mapping[Any, Any]", value)) if isinstance(value, Mapping) else SourceMap()
     return result
-
-
-class UnconnectedScope(VariableScope):
-    """The variables before a connection is chosen: `ansible_host` and the like have no defaults yet."""
-
-    __slots__ = ()
-
-    def get(self, name: str, /) -> Any:
-        """Return the raw value of `name`, or MISSING."""
-        return self.find(name) if name in FALLBACKS else super().get(name)
 
 
 def note_variable(context: LookupContext, name: str, layers: Iterable[tuple[Layer, Values]]) -> None:

@@ -18,7 +18,7 @@ from pyplay.language.templating.atoms import ATOMS, AtomList
 from pyplay.language.templating.context import NameView, ScopeContext, VarsView
 from pyplay.language.templating.guarded import GuardedDict, GuardedList
 from pyplay.language.templating.lazy import RAW_MAP, LazyCopy, LazyMap
-from pyplay.language.templating.scope import MISSING, ScopeWrapper
+from pyplay.language.templating.scope import MISSING, ScopeWrapper, Unconnected
 from pyplay.language.templating.values import defined_members
 from pyplay.language.variables.magic import FALLBACKS
 
@@ -154,7 +154,7 @@ class TaskVars(_Variables):
                 return _InnerVars(view, read)
             raw = scope.get(name)
             check(raw)
-            return _copy_variable(raw, templar)
+            return templar.resolve(raw) if type(raw) is Unconnected else _copy_variable(raw, templar)
 
         return cls(view, read)
 
@@ -175,13 +175,10 @@ class TaskVars(_Variables):
         }
 
     def _names(self) -> Iterable[str]:
-        return (*self.scope.names(), *filter(self._is_defined, ("ansible_connection", "ansible_host", "vars")))
+        return (*self.scope.names(), *filter(self._is_defined, (*FALLBACKS, "vars")))
 
     def _is_defined(self, name: str) -> bool:
         return name == "vars" or self.scope.get(name) is not MISSING
-
-    def _is_unlisted(self, name: str) -> bool:
-        return name in FALLBACKS and self._is_defined(name)
 
 
 class _InnerVars(TaskVars):

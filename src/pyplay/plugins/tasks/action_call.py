@@ -15,6 +15,7 @@ from pyplay.base.source.text import may_be_evaluated
 from pyplay.base.source.yaml import load_text
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.lookup_call import lookup_call
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.values import UnstorableError
 from pyplay.plugins.adapters import ara
 from pyplay.plugins.api.ansible.errors import (
@@ -61,7 +62,7 @@ class PluginCall:
     """One call of the action plugin in `file`."""
 
     def __init__(self, file: PluginFile, action: ActionInputs, templar: Templar, run: Replica, host: TaskHost) -> None:
-        self._file, self._action, self._templar = file, action, templar
+        self._file, self._action, self._templar = file, action, templar.at(Stage.ACTION, action.delegate)
         self._run, self._host = run, host
 
     def result(

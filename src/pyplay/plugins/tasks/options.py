@@ -15,7 +15,7 @@ from pyplay.base.source.reads import SetBy, data_as_option_error, is_data, who_m
 from pyplay.base.source.shapes import is_map
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.own_variables import for_option
-from pyplay.language.templating.scope import MISSING, OverlayScope, unwrapped
+from pyplay.language.templating.scope import MISSING, OverlayScope, Stage, unwrapped
 from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.tasks.action_values import as_data
@@ -67,7 +67,7 @@ def _variable(sources: OptionSources, name: str, option: str) -> Any:
     strict = who_may_set_plugin_option(name, option) is SetBy.USERS
     if strict and is_data(raw):
         raise data_as_option_error(name, sources.task.origin)
-    value, from_data = resolve_tracking_data(raw, for_option(sources.templar, raw, strict=strict))
+    value, from_data = resolve_tracking_data(raw, for_option(sources.templar.at(Stage.UNCONNECTED), raw, strict=strict))
     if value is OMIT:
         return None
     if from_data and not strict and not option.endswith(("pass", "password")):
@@ -85,7 +85,9 @@ def check_user_and_port(sources: OptionSources) -> None:
         if name in sources.defined:
             _variable(sources, name, "remote_user")
     for name, raw in (("remote_user", sources.task.remote_user), ("port", sources.task.port)):
-        value, from_data = resolve_tracking_data(raw, for_option(sources.templar, raw, strict=False))
+        value, from_data = resolve_tracking_data(
+            raw, for_option(sources.keyword_templar or sources.templar, raw, strict=False)
+        )
         if from_data and value is not OMIT:
             _check_plain(sources, name, value)
 

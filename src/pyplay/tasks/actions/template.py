@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.language.templating.file_variables import RUN_DATE, file_variables
 from pyplay.language.templating.read_hook import report_clock
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.text_files import decode_template, has_markup
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 from pyplay.tasks.actions.copy import put_content
@@ -132,7 +133,7 @@ def render_template(call: ActionCall, path: str) -> bytes:
         report_clock()
     variables = file_variables(path, src, dest, call.templar.scope, call.settings)
     search_path = [*call.search_path, call.templar.basedir, os.path.dirname(path)]  # noqa: PTH120  # plain strings
-    templar = call.templar.with_vars({**variables, "ansible_search_path": search_path})
+    templar = call.templar.at(Stage.ACTION).with_vars({**variables, "ansible_search_path": search_path})
     newline = _newline(args)
     output = templar.render_text(
         content.replace("\r\n", "\n") if newline != "\n" else content,

@@ -107,8 +107,8 @@ class Destination:
 class OptionReader:
     """Reads the connection and become options of one task on one host.
 
-    `defined` holds the connection variables that are set (see `defined_names`). `delegated` means that the host is the
-    task's delegate. `engines` caches the settings of container engines across tasks.
+    `defined` holds the connection variables that are set (see `defined_names`). If the host is the task's delegate,
+    `keyword_templar` is the task's own templar. `engines` caches the settings of container engines across tasks.
     """
 
     def __init__(
@@ -120,13 +120,13 @@ class OptionReader:
         settings: Settings,
         *,
         defined: set[str],
-        delegated: bool = False,
+        keyword_templar: Templar | None = None,
         engines: EngineSettings | None = None,
         plugins: Callable[[], RoutePlugins] | None = None,
     ) -> None:
         self._plugins = plugins
-        self.sources = OptionSources(host, templar, task, options, settings, defined)
-        self._host, self._task, self.delegated = host, task, delegated
+        self.sources = OptionSources(host, templar, task, options, settings, defined, keyword_templar)
+        self._host, self._task, self.delegated = host, task, keyword_templar is not None
         self._options, self._settings = options, settings
         self._engines = engines or EngineSettings()
         self._alias: SshAlias | None = None  # if the user chose the connection `paramiko` or `libssh`
@@ -315,7 +315,7 @@ class OptionReader:
 
     def _port(self) -> int | None:
         port = self._read("ansible_port", "ansible_ssh_port")
-        if port is None and not self.delegated:
+        if port is None and not (self.delegated and self._settings.remote_port):
             port = self.sources.keyword(self._task.port)
         port = first(port, self._settings.remote_port)
         return None if port is None else int(number(port, "port"))

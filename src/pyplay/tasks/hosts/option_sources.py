@@ -74,6 +74,7 @@ class OptionSources:
     """The option sources of one task on one host.
 
     `defined` holds the connection variables that are set. Those who read the options add to `warnings`.
+    If `host` is a delegate, `templar` has its variables, and `keyword_templar` has those of the task's own host.
     """
 
     host: str
@@ -82,6 +83,7 @@ class OptionSources:
     options: RunOptions
     settings: Settings
     defined: set[str]
+    keyword_templar: Templar | None = None
     warnings: list[Diagnostic] = field(default_factory=list["Diagnostic"])
 
     def keyword(self, raw: Any) -> Any:
@@ -90,7 +92,7 @@ class OptionSources:
             return None
         task = self.task
         chooses_program = raw in (task.connection, task.become_method, task.become_exe, task.become_flags)
-        return for_option(self.templar, raw, strict=chooses_program).resolve(raw)
+        return for_option(self.keyword_templar or self.templar, raw, strict=chooses_program).resolve(raw)
 
     def variable(self, *names: str) -> Any:
         """Return the rendered value of the last of `names` that is defined and not null."""
@@ -144,8 +146,9 @@ def check_program(name: str, templar: Templar, value: Any, kind: str, host: str)
 def check_user_with_spaces(sources: OptionSources, user: str) -> None:
     """Raise OptionsError if the login `user` came from a host. As `%r` of a proxy command, each word is an argument."""
     names = ("ansible_user", "ansible_ssh_user", "ansible_paramiko_user", "ansible_libssh_user")
-    raws = (*map(sources.templar.scope.get, names), sources.task.remote_user)
-    if any(isinstance(raw, str) and resolve_tracking_data(raw, sources.templar)[1] for raw in raws):
+    values = [(sources.templar.scope.get(name), sources.templar) for name in names]
+    values.append((sources.task.remote_user, sources.keyword_templar or sources.templar))
+    if any(isinstance(raw, str) and resolve_tracking_data(raw, templar)[1] for raw, templar in values):
         raise OptionsError.of(
             "bad-login", f"{sources.host}: the user {user!r} contains a space, and its value came from a result",
             help="set ansible_user in the inventory or in 'vars', without reading a result",

@@ -11,6 +11,7 @@ from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.plain import short_repr, type_name
 from pyplay.language.templating.lookups.base import LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, text, warn_unknown
+from pyplay.language.templating.scope import ALIASES
 from pyplay.language.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -24,7 +25,7 @@ def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the names of the variables that match a regular expression."""
     warn_unknown(unknown, "varnames", call)
     matching: list[str] = []
-    names = list(call.variables)
+    names = list(dict.fromkeys([*call.variables, *filter(call.variables.__contains__, ALIASES)]))
     for term in as_terms(terms):
         pattern = text(term, "varnames", "a regular expression")
         try:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.language.templating.filters.plain import is_lazy_sequence, is_listlike
 from pyplay.language.templating.lazy import RAW_LIST, LazyList
+from pyplay.language.templating.scope import Stage
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 from pyplay.tasks.actions.options import Options
 
@@ -53,7 +54,7 @@ async def run(call: ActionCall) -> Result:
     verbosity_keys = {} if args["quiet"] else {"_ansible_verbose_always": True}
     for condition in await _conditions(call):
         expression = "" if condition is None else condition  # unlike in `when`, a null condition is an error
-        if not await call.render(call.templar.condition, expression):
+        if not await call.render(call.templar.at(Stage.ACTION).condition, expression):
             message = args.get("fail_msg") or "Assertion failed"
             text = str(condition) if isinstance(condition, str) else condition
             raise ActionFailed(
@@ -69,7 +70,9 @@ def _compared(call: ActionCall, condition: Any) -> dict[str, Any]:
         return {}
     from pyplay.language.templating.operands import describe_operands  # noqa: PLC0415  # only on a terminal
 
-    return {"_ansible_compared": describe_operands(call.templar, condition, show_values=call.verbosity > 0)}
+    return {
+        "_ansible_compared": describe_operands(call.templar.at(Stage.ACTION), condition, show_values=call.verbosity > 0)
+    }
 
 
 def _check_message(option: str, message: Any) -> None:

@@ -9,6 +9,7 @@ from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.templating.errors import undefined_error
 from pyplay.language.templating.old_forms import OLD_VALUE_HINT
 from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.undefined import UndefinedUse
 from pyplay.language.templating.values import finish
 from pyplay.tasks.actions.base import ActionRefused
@@ -60,9 +61,9 @@ async def run(call: ActionCall) -> Result:
 
 
 def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
-    raw = call.task.args.get("var")
+    raw, templar = call.task.args.get("var"), call.templar.at(Stage.ACTION)
     text = raw if isinstance(raw, str) and raw == expression else expression
-    if call.templar.environment.settings.gives_old_values and not may_be_evaluated(text):
+    if templar.environment.settings.gives_old_values and not may_be_evaluated(text):
         return {"var": expression}  # `var: "{{ result }}"` did not fail in 2.16
     if not isinstance(expression, str):
         raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}; {OLD_VALUE_HINT}")
@@ -71,19 +72,19 @@ def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
             f"'var' contains an expression that is not trusted: '{expression}'; only playbooks, inventories and "
             "roles can supply templates and expressions, not results, lookups or `!unsafe` strings"
         )
-    if call.templar.environment.settings.gives_old_values:  # 2.16 put the expression into a template
+    if templar.environment.settings.gives_old_values:  # 2.16 put the expression into a template
         try:
-            value = call.templar.resolve(Trusted(f"{{{{ {text} }}}}", text.origin))
+            value = templar.resolve(Trusted(f"{{{{ {text} }}}}", text.origin))
         except UndefinedError:
             value = "VARIABLE IS NOT DEFINED!"
         if value is not OMIT and expression not in NOTICE_KEYS:
             return {"failed": False, str(expression): value}
     try:
         # `failed` is explicit, so that showing a non-zero variable named `rc` does not fail the task.
-        result = {"failed": False, str(expression): call.templar.evaluate(text)}
+        result = {"failed": False, str(expression): templar.evaluate(text)}
     except UndefinedError:
-        partial_value = _PartialValue(call.templar)
-        value = partial_value.resolve(lambda: call.templar.expression(text))
+        partial_value = _PartialValue(templar)
+        value = partial_value.resolve(lambda: templar.expression(text))
         result = {str(expression): value, "warnings": [f"debug: {message}" for message in partial_value.messages]}
     if result[expression] is OMIT:
         result |= {str(expression): "<<Omit>>", "warnings": [f"debug: '{expression}' is `omit`, which has no value"]}
