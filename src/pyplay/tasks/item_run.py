@@ -411,7 +411,6 @@ class ItemRun:
             vault=context.vault,
             defaults=lambda name: module_defaults(task, templar, context.names, name),
             render=evaluate,
-            own_templar=self.base.with_vars(self.overlay()) if self.outcome.delegate else None,
             explains_failures=context.options.explains_failures,
         )
         await self.gate.before_action(call, remote)

@@ -207,7 +207,6 @@ class ActionCall:
     # `await render(function, *args)` runs a function that renders templates. If the function reaches a lookup that
     # would block the event loop, it is run again in a thread.
     render: Callable[..., Awaitable[Any]]
-    own_templar: Templar | None = None  # for a delegated task, `templar` without the delegate's connection variables
     explains_failures: bool = False  # see `RunOptions`
     # Variables that an action plugin sets, as {layer: {host: {name: value}}}.
     store: dict[str, dict[str, dict[str, Any]]] = field(default_factory=dict[str, dict[str, dict[str, Any]]])

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.source import inputs
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.own_variables import read_option
+from pyplay.language.templating.scope import Stage
 from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.files import search
@@ -145,7 +146,7 @@ def _needs_bridge(call: ActionCall) -> bool:
     """Whether rsync would log in to a host that only a cluster's worker can reach."""
     if not inputs.view().is_remote or any(str(call.args[side]).startswith(_DAEMON) for side in ("src", "dest")):
         return False
-    return (read_option(call.own_templar or call.templar, "pyplay_zone") or "default") != "default"
+    return (read_option(call.templar, "pyplay_zone") or "default") != "default"
 
 
 async def _run_through_worker(
@@ -334,7 +335,7 @@ def _remote_path(path: str, login: Mapping[str, Any], *, with_user: bool) -> str
 
 def _login_from_variables(call: ActionCall) -> dict[str, Any]:
     """Return what the variables of a delegated task's own host say about its `login`."""
-    templar = call.own_templar or call.templar
+    templar = call.templar.at(Stage.KEYWORDS, delegate="")
     found = {
         part: read_option(templar, f"ansible_{name}") or read_option(templar, f"ansible_ssh_{name}")
         for part, name in (("host", "host"), ("user", "user"), ("port", "port"), ("key", "private_key_file"))
