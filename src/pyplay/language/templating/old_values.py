@@ -250,7 +250,7 @@ class _WrittenVars(VarsVariable):
 
     def __getitem__(self, name: str) -> Any:
         raw = self.templar.scope.get(name)
-        if type(raw) in (Trusted, SourceMap, SourceList):  # the user has written it
+        if type(raw) in (Trusted, SourceMap, SourceList) and name in self:  # the user has written it
             return self._written(raw)
         return super().__getitem__(name)
 
