@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import sys
 from typing import Any
 
 import pytest
@@ -56,6 +57,21 @@ def test_a_command_starts_one_runner_on_each_host(pyplay: Any) -> None:
         assert not any((host.home / "conf").exists() for host in hosts)
 
     on_hosts(pyplay, [play(COPY)], check, 2)
+
+
+@pytest.mark.parametrize("is_discovered", [False, True])
+def test_the_login_test_notices_that_python_is_gone(pyplay: Any, *, is_discovered: bool) -> None:
+    python = pyplay.root / "python3"
+    python.symlink_to(sys.executable)
+    name = "ansible_interpreter_python_fallback" if is_discovered else "ansible_python_interpreter"
+    removal = play({"file": {"path": str(python), "state": "absent"}})
+
+    def check(*_: Any) -> None:
+        done = pyplay("apply", *WHERE, "--auto-approve")
+        # Discovery finds another Python.
+        assert ("no working Python" in done.out + done.err) != is_discovered, done.out + done.err
+
+    on_hosts(pyplay, [removal | {"vars": {name: [str(python)] if is_discovered else str(python)}}], check)
 
 
 def test_a_host_that_is_first_used_after_a_change_gets_a_new_login(pyplay: Any) -> None:

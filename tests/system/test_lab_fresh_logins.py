@@ -185,6 +185,12 @@ HARMLESS = {
     "one task has a login of its own": [
         [{"copy": {"dest": "/etc/harmless", "content": "x"}}, {"ping": {}, "become": False, "vars": {"ansible_user": "plain"}}]
     ],
+    "one task had a Python of its own": [
+        [
+            {"file": {"path": "/opt/python", "src": "/usr/bin/python3", "state": "link"}},
+            {"file": {"path": "/opt/python", "state": "absent"}, "vars": {"ansible_python_interpreter": "/opt/python"}},
+        ]
+    ],
     "a user that was become is removed": [
         [{"ping": {}, "become_user": "plain"}, {"user": {"name": "plain", "state": "absent", "force": True}}]
     ],

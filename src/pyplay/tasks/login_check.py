@@ -1,8 +1,8 @@
 """In a worker, log in afresh to machines that have been changed, while the connections to them are still open.
 
 The login is the one that the machine's last play would use now, since a playbook may move on to another port or user.
-Over it, the check becomes each user that tasks have run as. If that fails, the open connection tells a machine that
-refuses from one that is gone.
+Over it, the check becomes each user that tasks have run as, and starts their Python. If that fails, the open connection
+tells a machine that refuses from one that is gone.
 """
 
 from __future__ import annotations
@@ -45,7 +45,9 @@ if TYPE_CHECKING:
 _RESTART_SECONDS = 12  # for a restarting sshd. If it keeps failing, systemd refuses the undo's restart for 10 seconds
 _PROBE_SECONDS = 10
 _MAX_LINE = 200
-_OWN_LOGIN = frozenset({"ansible_user", "ansible_ssh_user", "ansible_port", "ansible_ssh_port"})
+_OWN_LOGIN = frozenset(
+    {"ansible_user", "ansible_ssh_user", "ansible_port", "ansible_ssh_port", "ansible_python_interpreter"}
+)
 _GOING_DOWN = 3
 _PROBE = f"""
 test -e /run/systemd/shutdown/scheduled && exit {_GOING_DOWN}
@@ -167,12 +169,15 @@ class _Check:
     async def _present_login(self) -> list[Destination]:
         """Return the destinations to try. The login of single tasks counts only if their play has used no other."""
         users = {place.user for place, visit in self._visits.items() if visit.has_worked}
-        now = [(visit, await self._resolved(visit.task, visit.overlay) or old) for old, visit in self._visits.items()]
+        now: list[tuple[Visit, Destination]] = []
+        for old, visit in self._visits.items():
+            place = await self._resolved(visit.task, visit.overlay) or old
+            now.append((visit, replace(place, interpreter=old.interpreter)))  # it may follow from the task's PATH
         now.sort(key=lambda pair: pair[0].turn)
         of_last_play = [(visit, place) for visit, place in now if visit.task.play_id == now[-1][0].task.play_id]
         usual = [(visit, place) for visit, place in of_last_play if not self._has_own_login(visit)]
         _, login = (usual or of_last_play)[-1]
-        return _over_login(login, [place for _, place in now if place.user in users])
+        return _over_login(login, [place for _, place in (*now, *usual) if place.user in users])
 
     def _has_own_login(self, visit: Visit) -> bool:
         task, keywords = visit.task, self._context.plays[visit.task.play_id].keywords

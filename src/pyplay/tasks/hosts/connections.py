@@ -105,15 +105,23 @@ class Connections:
             raise
 
     async def log_in(self, destination: Destination, owner: str) -> None:
-        """Log in and become the user of `destination`, without starting a Runner. Raises as `runner` does."""
-        from pyplay.transport.shipping.client import START_TIMEOUT, try_login  # noqa: PLC0415  # imported on first use
+        """Log in, become the user of `destination` and start its Python, but no Runner. Raises as `runner` does."""
+        from pyplay.transport.shipping.client import START_TIMEOUT, RunnerClient  # noqa: PLC0415  # slow to load
 
         options, become = destination.connection, destination.become
 
         async def attempt() -> None:
             connection = await self._open_connection(options, owner)
             with self._watch.waiting(options.host, limit=(become and become.timeout) or START_TIMEOUT):
-                await try_login(connection, become, options)
+                await RunnerClient(
+                    connection,
+                    become,
+                    destination.interpreter,
+                    host=options.host,
+                    address=options.address,
+                    candidates=destination.candidates,
+                    shell=options.shell_executable,
+                ).try_python()
 
         if options.plugin is None:
             await self._run_limited(attempt)

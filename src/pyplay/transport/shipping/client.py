@@ -15,15 +15,17 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.remote.bootstrap import BOOTSTRAP
 from pyplay.remote.module_utils.scratch import places_in
 from pyplay.transport.connection.base import DEFAULT_SHELL
-from pyplay.transport.connection.become.start import NotStarted, start_program
+from pyplay.transport.connection.become.start import NotStarted, StartedProgram, start_program
 from pyplay.transport.connection.shells import command_line, with_arguments
 from pyplay.transport.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.transport.shipping.interpreter import (
     CANDIDATES,
     describe_launcher,
     early_exit_error,
+    explain_no_python,
     explain_process_limit,
     explain_restricted_login,
     hit_process_limit,
@@ -42,13 +44,14 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.transport.connection.base import BecomeOptions, Connection, ConnectionOptions
+    from pyplay.transport.connection.base import BecomeOptions, Connection
     from pyplay.transport.shipping.build import BuiltModule
     from pyplay.transport.shipping.interpreter import Interpreter
     from pyplay.transport.shipping.module_call import Blob
     from pyplay.transport.shipping.quota import Quota
     from pyplay.transport.shipping.result import CallResult
 
+_PRINT_MARKER = "import sys; print(); print(sys.argv[1])"
 START_TIMEOUT = 30.0
 # A call whose arguments are larger than this many bytes gets its own process, so that the memory is freed afterwards.
 MAX_SHARED_ARGS = 1 << 14
@@ -311,18 +314,21 @@ class RunnerClient:
         self._closing_tasks.add(task)
         task.add_done_callback(self._closing_tasks.discard)
 
-    async def _start_runner(self) -> RunnerSession:
+    async def try_python(self) -> None:
+        """Start the Python that a Runner would use, but no Runner. Raises as `start` does."""
+        started = await self._start_python(_PRINT_MARKER)
+        started.process.close()
+        if started.line:  # the search has found none
+            raise RunnerError(explain_no_python(self._candidates))
+
+    async def _start_python(self, code: str, first: bytes = b"") -> StartedProgram:
         self.marker = marker = new_marker()
-        argv = interpreter_command(self._requested_interpreter, marker, self._candidates)
+        argv = interpreter_command(self._requested_interpreter, marker, self._candidates, code)
         if self._shell != DEFAULT_SHELL:
             argv = with_arguments(self._shell, "-c", f"exec {command_line(argv, 'sh')}")
-        # On a distant host, send the Runner's source at once. Waiting to learn whether the host can use our bytecode
-        # would cost a round trip.
-        is_distant = self.connection.has_high_latency
-        early_payload = runner_payload() if is_distant else b""
         try:
-            started = await start_program(
-                self.connection, self._become, argv, marker=marker, first=early_payload, timeout=self._timeout
+            return await start_program(
+                self.connection, self._become, argv, marker=marker, first=first, timeout=self._timeout
             )
         except NotStarted as error:
             if hit_process_limit(error.output):
@@ -336,6 +342,12 @@ class RunnerClient:
                     self._host, self._address, explain_restricted_login(error.status, error.output)
                 ) from error
             raise early_exit_error(self._requested_interpreter, error.status, error.output) from error
+
+    async def _start_runner(self) -> RunnerSession:
+        # On a distant host, send the Runner's source at once. Waiting to learn whether the host can use our bytecode
+        # would cost a round trip.
+        is_distant = self.connection.has_high_latency
+        started = await self._start_python(BOOTSTRAP, runner_payload() if is_distant else b"")
         try:
             interpreter = parse_hello(started.line, self._requested_interpreter, self._candidates)
         except BaseException:
@@ -354,22 +366,6 @@ class RunnerClient:
             rest=started.rest,
             limits=self._limits,
         )
-
-
-async def try_login(connection: Connection, become: BecomeOptions | None, options: ConnectionOptions) -> None:
-    """Start a shell where a Runner would start. Raises BecomeError, HostUnreachable and RunnerError."""
-    marker = new_marker()
-    argv = with_arguments(options.shell_executable, "-c", f"echo; echo {marker}")
-    try:
-        started = await start_program(connection, become, argv, marker=marker, timeout=START_TIMEOUT)
-    except NotStarted as error:
-        if hit_process_limit(error.output):
-            raise RunnerError(explain_process_limit(error.output)) from error
-        if error.status is not None and become is None and never_ran(None, error.status):
-            reason = explain_restricted_login(error.status, error.output)
-            raise HostUnreachable(options.host, options.address, reason) from error
-        raise RunnerError(f"the login does not start a shell: {error}") from error
-    started.process.close()
 
 
 async def _close_when_idle(session: RunnerSession) -> None:

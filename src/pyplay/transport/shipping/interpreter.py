@@ -80,18 +80,20 @@ def is_automatic(interpreter: str | None) -> bool:
     return interpreter is None or interpreter.strip() in AUTOMATIC
 
 
-def interpreter_command(interpreter: str | None, marker: str, candidates: Sequence[str] = CANDIDATES) -> list[str]:
-    """Return the command that starts a Runner with `interpreter`: a path, or a program with arguments.
+def interpreter_command(
+    interpreter: str | None, marker: str, candidates: Sequence[str] = CANDIDATES, code: str = BOOTSTRAP
+) -> list[str]:
+    """Return the command that runs `code`, by default a Runner, with `interpreter`: a path, or a command line.
 
     If `interpreter` asks for discovery, the command tries `candidates` in order. Each candidate must satisfy
     `is_candidate`.
     """
     if interpreter is None or is_automatic(interpreter):
         search = SEARCH.format(candidates=" ".join(_with_last_resort(candidates)), flags=_FLAGS)
-        return ["/bin/sh", "-c", search, BOOTSTRAP, marker]
+        return ["/bin/sh", "-c", search, code, marker]
     if _SHELL_SAFE.fullmatch(interpreter) and not interpreter.startswith("~"):
-        return [interpreter, *_FLAGS.split(), BOOTSTRAP, marker]
-    return ["/bin/sh", "-c", _exec_line(interpreter, f'{_FLAGS} "$0" "$1"'), BOOTSTRAP, marker]
+        return [interpreter, *_FLAGS.split(), code, marker]
+    return ["/bin/sh", "-c", _exec_line(interpreter, f'{_FLAGS} "$0" "$1"'), code, marker]
 
 
 def _exec_line(interpreter: str, rest: str) -> str:
