@@ -1,7 +1,8 @@
-"""Name the resources that a changed task has touched, from its arguments and without asking the host."""
+"""Name the resources that a changed task has touched, from its arguments and result, without asking the host."""
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.prefixes import short_name
@@ -14,6 +15,10 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions, ResultView
 
 _OTHER_PACKAGE_MODULES = ("apk", "pacman", "pkgng", "yum", "zypper")
+_MAX_PACKAGES = 1000
+_DPKG_LINE = re.compile(r"^(?:Setting up|Removing|Purging configuration files for) ([^\s:]++)\S*+ \(", re.MULTILINE)
+_DNF_LINE = re.compile(r"^(?:Installed|Removed): (\S+)-[^\s-]++-[^\s-]++$")
+_PIP_LINE = re.compile(r"^ *+Successfully (?:un)?installed (.+)", re.MULTILINE)
 
 
 def touched_by(action: str, arguments: ModuleOptions, result: ResultView) -> list[tuple[str, str]]:
@@ -23,11 +28,22 @@ def touched_by(action: str, arguments: ModuleOptions, result: ResultView) -> lis
         return []
     if named_by := traits_of("package" if module in _OTHER_PACKAGE_MODULES else module).named_by:
         kind, options = named_by[0], named_by[1:]
-        return [(kind, name.strip()) for text in _texts(arguments, options) for name in _split(kind, text)]
+        names = [name.strip() for text in _texts(arguments, options) for name in _split(kind, text)]
+        reported = _changed_packages(result) if kind == "package" or module == "pip" else []
+        return [(kind, name) for name in reported or names]
     paths = list(_texts(arguments, traits.touches.writes or ("path", "dest")))
     if len(paths) == 1:  # the module has expanded `~`, and added the file's name to a directory
         paths = list(_texts(result, ("dest", "path")))[:1] or paths
     return [("path", path) for path in paths] or [(module, name) for name in _texts(arguments, ("name",))]
+
+
+def _changed_packages(result: ResultView) -> list[str]:
+    """Return the packages that the package manager reports as changed. A task also lists those that it leaves alone."""
+    output = "".join(_texts(result, ("stdout",)))
+    names: list[str] = [*_DPKG_LINE.findall(output), *_texts(result, ("packages",))]  # the latter of apk and pacman
+    names += (name for line in _texts(result, ("results",)) for name in _DNF_LINE.findall(line))
+    names += (release.rpartition("-")[0] for line in _PIP_LINE.findall(output) for release in line.split())
+    return names[:_MAX_PACKAGES]
 
 
 def _texts(values: Mapping[str, Any], keys: tuple[str, ...]) -> Iterator[str]:
