@@ -77,6 +77,7 @@ _STATUSES = ("ignored", "unreachable", "failed", "skipped", "changed")
 
 
 def _status(options: dict[str, Any], warnings: _Warnings) -> int:
+    from pyplay.commands.status import shared_applies  # noqa: PLC0415
     from pyplay.run.fleet import status_of  # noqa: PLC0415
     from pyplay.run.history.queries import parse_time  # noqa: PLC0415  # the other calls need none of it
     from pyplay.run.history.status import StatusFilter  # noqa: PLC0415
@@ -87,7 +88,7 @@ def _status(options: dict[str, Any], warnings: _Warnings) -> int:
         raise OptionsError.of("usage", f"invalid value for stale: {error}") from None
     wanted = StatusFilter(playbooks=options.pop("playbooks"), stale_before=stale_before)
     project, _ = open_quietly(RunRequest.of(options), Caller(reporters=[warnings]))
-    warnings.send("end", code=0, document=status_of(project, wanted))
+    warnings.send("end", code=0, document=status_of(project, wanted, shared_applies(project)))
     return 0
 
 

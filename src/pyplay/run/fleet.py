@@ -20,15 +20,18 @@ from pyplay.run.history_recording.command import record_findings
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.run.console import Console
     from pyplay.run.history.row_states import Document
     from pyplay.run.project import Project
 
 
-def status_of(project: Project, wanted: StatusFilter) -> Document:
-    """Return the status of the inventory's hosts within `--limit`. No host is contacted. Raises AuthorError."""
+def status_of(project: Project, wanted: StatusFilter, applies: Sequence[Document] = ()) -> Document:
+    """Return the status of the inventory's hosts within `--limit`. No host is contacted. Raises AuthorError.
+
+    `applies` are the findings of a shared ledger.
+    """
     inventory, state = project.inventory, state_directory(os.environ)
     names = select_names(inventory, "all", limit=project.options.limit, on_warning=project.warn)
     if not names:  # an inventory that has broken must not look like a healthy fleet
@@ -38,7 +41,7 @@ def status_of(project: Project, wanted: StatusFilter) -> Document:
     hosts = {name: project.identities.of(name) for name in (*names, *unlisted)}
     select = partial(selections, inventory=inventory, inventory_digest=project.identities.of_inventory)
     with reading_shared(state, project.settings, project.warn) as (database, is_up_to_date):
-        status = fleet_status(database, hosts, wanted, select, unlisted)
+        status = fleet_status(database, hosts, wanted, select, unlisted, applies=applies)
         for pattern, hint in unknown_playbooks(database, wanted.playbooks).items():
             message = f"{pattern} is neither a file nor a playbook in the history"
             project.warn(Diagnostic("status", message, severity=Severity.WARNING, help=hint))
@@ -75,9 +78,9 @@ def _inventory_label(project: Project) -> str:
     return one_line(sources + ("" if project.workspace == "default" else f" ({project.workspace})"))
 
 
-def retire(project: Project, console: Console, wanted: StatusFilter) -> list[Document]:
+def retire(project: Project, console: Console, wanted: StatusFilter, applies: Sequence[Document]) -> list[Document]:
     """Take the `wanted` rows out of the status until they run again, and return them. Raises AuthorError."""
-    status = status_of(project, wanted)
+    status = status_of(project, wanted, applies)
     if not status["complete"]:
         raise AuthorError.of(
             "retire",

@@ -51,10 +51,11 @@ _OPTIONS = (
 def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **params: Any) -> int:
     """Show the last result of each playbook on each host.
 
-    The status comes from the history of runs; no host is contacted. If an inventory source or the shared history cannot
-    be read, the command shows a partial status and exits with 1.
+    The status comes from the history of runs and a shared ledger; no host is contacted. If an inventory source or the
+    shared history cannot be read, the command shows a partial status and exits with 1.
     """
-    from pyplay.run.fleet import retire, status_of  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands.status import add_locks, shared_applies  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.fleet import retire, status_of  # noqa: PLC0415
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
 
     form = params["output_format"]
@@ -72,7 +73,7 @@ def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **par
     )
     project, console = open_quietly(o.request(params), o.caller(params))
     if retires:
-        for row in retire(project, console, wanted):
+        for row in retire(project, console, wanted, shared_applies(project)):
             click.echo(f"Retired {' on '.join(filter(None, [row['playbook'], one_line(row['host'])]))}.")
             if row["pending_handlers"]:
                 click.echo(f"  Handlers that stay pending on this host: {', '.join(row['pending_handlers'])}")
@@ -80,10 +81,8 @@ def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **par
             f"To undo this: pyplay runs delete {project.run_id}{' --shared' if project.settings.history_url else ''}"
         )
         return 0
-    status = status_of(project, wanted)
+    status = status_of(project, wanted, shared_applies(project))
     if any("unfinished" in row["states"] for row in status["rows"]) and project.has_ledger():
-        from pyplay.commands.running_applies import add_locks  # noqa: PLC0415  # the status rarely needs the ledger
-
         add_locks(project, status["rows"])
     text = _text(status, "json" if as_json else form, is_coloured=output == "-")
     write_out(output, text)

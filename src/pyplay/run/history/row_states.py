@@ -163,7 +163,7 @@ def row_document(
         **({failure["result"]: True} if failure and is_undone else {}),
         result: result not in ("ok", "partial"),
         "error": error,
-        "incomplete": is_unread or (result == "partial" and (failure or undo or not success)),
+        "incomplete": is_unread or result == "incomplete" or (result == "partial" and (failure or undo or not success)),
         "stale": stale_before is not None and is_deployed and confirmed < stale_before,
         "pending": pending,
         "drift": drift and (drift["number"] or drift["result"] == "replaced"),

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from bisect import insort
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from operator import itemgetter
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.run.history.findings import CHECK, DRIFT, ERROR, HANDLER, MOVED, NOT_REACHED, RETIRED, RUN, START
 from pyplay.run.history.namesakes import identity_of, merged
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Collection, Mapping
+    from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.run.history.identity import HostIdentity
     from pyplay.run.history.namesakes import Aspects
@@ -23,10 +25,17 @@ MOVE_SEPARATOR = " // "
 
 
 class Rows:
-    """The findings in `database` that may be about `hosts`. For `unlisted` ones, they must certainly be."""
+    """The findings in `database` that may be about `hosts`. For `unlisted` ones, they must certainly be.
+
+    `others` are findings from the ledger, each with its `Playbook`. They count for the runs that the history lacks.
+    """
 
     def __init__(
-        self, database: sqlite3.Connection, hosts: Mapping[str, HostIdentity], unlisted: Collection[str] = ()
+        self,
+        database: sqlite3.Connection,
+        hosts: Mapping[str, HostIdentity],
+        unlisted: Collection[str] = (),
+        others: Sequence[Mapping[str, Any]] = (),
     ) -> None:
         self._hosts, self._unlisted = hosts, unlisted
         self._playbooks: dict[int, Playbook] = {row[0]: row[1:] for row in database.execute("SELECT * FROM playbooks")}
@@ -39,6 +48,11 @@ class Rows:
             host, playbook = self.place_of(finding)
             if not host or self.is_about(finding, host):
                 self._latest[host].setdefault(playbook, []).append(finding)
+        known = {run_id for (run_id,) in database.execute("SELECT id FROM runs")} if others else set[str]()
+        for other in others:
+            if other["host"] in hosts and other["id"] not in known:
+                finding = cast("sqlite3.Row", {**other, "address": str(hosts[other["host"]])})
+                insort(self._latest[other["host"]].setdefault(other["playbook"], []), finding, key=itemgetter("began"))
 
     def place_of(self, finding: sqlite3.Row) -> tuple[str, Playbook]:
         """Return the host and playbook of `finding`, under their present names."""

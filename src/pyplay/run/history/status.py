@@ -118,9 +118,11 @@ def fleet_status(
     wanted: StatusFilter,
     select: Select = lambda _rows, _aspect: {},
     unlisted: Collection[str] = (),
+    *,
+    applies: Sequence[Document] = (),
 ) -> Document:
     """Return the status of `hosts`. Those that are `unlisted` in the inventory show only with a problem."""
-    findings = Rows(database, {one_line(host): identity for host, identity in hosts.items()}, unlisted)
+    findings = Rows(database, {one_line(host): identity for host, identity in hosts.items()}, unlisted, applies)
     choice = _RowChoice(database, findings, wanted, select)
     latest: dict[str, dict[Playbook, Aspects]] = {}
     rows: dict[tuple[str, Playbook], Document] = {}

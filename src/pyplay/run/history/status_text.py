@@ -81,7 +81,7 @@ def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
     if last:
         cells["LAST RUN"] = local_time(last["began"])[:-3]
         cells["RESULT"] = last["result"]
-        cells["CHANGED"] = str(last["changes"])
+        cells["CHANGED"] = "-" if last["changes"] is None else str(last["changes"])
         cells["REVISION"] = (last["revision"] or "-")[:8]
         cells["WHO"] = last["user"]
         if last["job_url"]:
@@ -157,7 +157,7 @@ def _seconds(run: Document | None) -> int:
 
 
 def _changes(run: Document | None) -> int:
-    return run["changes"] if run else 0
+    return (run and run["changes"]) or 0
 
 
 _METRICS: tuple[tuple[str, str, Callable[..., int], str], ...] = (

@@ -4,7 +4,7 @@
 const data = JSON.parse(document.getElementById("data").textContent);
 const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 const byId = (id) => document.getElementById(id);
-const number = (value) => value.toLocaleString("en");
+const number = (value) => value?.toLocaleString("en") ?? "?";
 const badge = (status) => element("span", `badge ${status}`, status);
 
 function element(tag, className, ...children) {
