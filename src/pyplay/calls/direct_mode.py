@@ -260,10 +260,12 @@ class DirectAccess:
         """Return a Remote that uses the connection variables in `route`."""
         return self._identified_remote(self._task, route, check_mode=check_mode)
 
-    def again(self, route: JsonObject, recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
+    def again(
+        self, route: JsonObject, recorded: Mapping[str, Any], *, check_mode: bool, diff: bool = False
+    ) -> RecordedCall:
         """Return the Remote and the module arguments that repeat a call with the `recorded` arguments."""
         args = dict(recorded)
-        task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
+        task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),), diff=diff)
         return self._identified_remote(task, route, check_mode=check_mode), args
 
     def probing(self, route: JsonObject, environment: Sequence[Any] = ()) -> TaskRemote:
@@ -286,7 +288,7 @@ class DirectAccess:
             templar=self._context.variables.templar(self._host, play, self._task),
             overlay=as_options(self._variables_for(route)),
             check_mode=check_mode,
-            diff=False,
+            diff=task.diff is True,
             private=True,  # recorded arguments may be secret, and must not reach the host's syslog
             gate=_DirectGate(self._host, self._call_seconds, self._host_keys, keeps_login=self.keeps_login),
         )

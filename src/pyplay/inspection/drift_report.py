@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.model import CONTROLLER, Key
 from pyplay.ledger.readings import expected_state
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.ledger.shown import attributes_of
 from pyplay.plan.model.removals import IS_PUBLIC
+from pyplay.plan.render.access_lines import public_syntax
 from pyplay.plan.render.host_names import host_groups
-from pyplay.plan.render.private_files import counted
+from pyplay.plan.render.private_files import counted, public_changes
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
@@ -189,16 +191,18 @@ def masked(project: Project, document: dict[str, Any]) -> dict[str, Any]:
         for name in host_report.keys() & {"from_packages", "unwatched", "warnings"}:
             host_report[name] = hide(host_report[name])
         for resource in host_report["drifted"]:
-            resource["diff"] = _shown_diff(project, resource["diff"])
+            resource["diff"] = _shown_diff(project, ResourceId(resource["kind"], resource["id"]), resource["diff"])
             for attribute in resource["attributes"]:
                 attribute.update(applied=hide(attribute["applied"]), found=hide(attribute["found"]))
     document |= host_groups(document["hosts"], project.inventory, project.secrets.mask)
     return {**document, "hides_old_text": True} if project.secret_files.has_hidden else document
 
 
-def _shown_diff(project: Project, diff: Mapping[str, Any]) -> str:
+def _shown_diff(project: Project, resource: ResourceId, diff: Mapping[str, Any]) -> str:
     """Return what may be shown of `diff`. No task is behind it, so both sides are old text."""
-    if not (project.shows_private_text or diff.get(IS_PUBLIC)):
-        return counted(diff_text(diff, safe=str))
+    is_private, syntax = not (project.shows_private_text or diff.get(IS_PUBLIC)), public_syntax([resource])
+    if is_private and not public_changes(text := diff_text(diff, safe=str), syntax):
+        return counted(text, syntax)
     shown = mask_value([project.secret_files.shown(diff, old_text.Writer())], project.secrets.mask)
-    return diff_text(shown, safe=str, context=max(0, project.settings.diff_context))
+    text = diff_text(shown, safe=str, context=max(0, project.settings.diff_context))
+    return counted(text, syntax) if is_private else text

@@ -12,7 +12,8 @@ import hashlib
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.calls.examine import Terms, examine
 from pyplay.ledger.drift import contents_by_stack, text_blob
 from pyplay.ledger.model import SECRET_TEXT
 
@@ -87,6 +88,22 @@ async def diff_with_host(remote: Remote, path: str, applied: bytes, digest: str,
         return {"dst_binary": True}
     before, after = (data.decode("utf-8", "backslashreplace") for data in (applied, found))
     return {"before": before, "after": after, "before_header": path, "after_header": path}
+
+
+async def diff_of_part(remote: Remote, module: str, args: Mapping[str, Any], file: str) -> dict[str, Any]:
+    """Return the unmasked diff from the lines that a call would write to `file`, to those that it would replace.
+
+    `remote` is in check mode, and asks for diffs. Other lines are omitted, since they may be another task's secret.
+    """
+    reported = (await examine(remote, module, args, Terms())).result.get("diff")
+    match reported[:1] if is_list(reported) else [reported]:
+        case [{"before": str(found), "after": str(wanted)}]:
+            sides = wanted.splitlines(), found.splitlines()
+            common = set(sides[0]).intersection(sides[1])
+            before, after = ("".join(f"{line}\n" for line in lines if line not in common) for lines in sides)
+            return {"before": before, "after": after, "before_header": file, "after_header": file}
+        case _:
+            return {}
 
 
 def _digest(data: bytes) -> str:

@@ -23,7 +23,7 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.calls.examine import Terms, examine, is_world_readable, place_of
 from pyplay.calls.protocol import IDS
 from pyplay.inspection.by_name import read_by_name
-from pyplay.inspection.file_texts import MAX_BYTES, applied_text, diff_with_host
+from pyplay.inspection.file_texts import MAX_BYTES, applied_text, diff_of_part, diff_with_host
 from pyplay.inspection.machine_state import MachineState
 from pyplay.inspection.prober import (
     ONLY_A_PLAN,
@@ -51,6 +51,7 @@ from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId, is_open_to_others
 from pyplay.plan.model.removals import IS_PUBLIC
+from pyplay.plan.render.access_lines import controls_access
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -343,11 +344,19 @@ class _Visit:
                 raise
             answer.unwatched.append(f"the watched directories cannot be read: {error}")
 
+    def _has_edited_text(self, key: Key) -> bool:
+        """Whether `key` is an edited file, or a cron job, sudo rule or authorized key that has drifted."""
+        if key.scope != self._machine or not (
+            key.kind == "path" or (kind_of(key.kind).is_part and controls_access(key.id))
+        ):
+            return False
+        changed = changed_since_apply(self._entries[key], self.answer.observed[key])
+        return "content" in changed if key.kind == "path" else bool(changed) or key in self.answer.unmet
+
     async def add_diffs(self, *, limit: int) -> None:
         """Add how the files have been edited. One that has more than `limit` bytes is not fetched."""
         answer = self.answer
-        files = (key for key in answer.observed if key.kind == "path" and key.scope == self._machine)
-        edited = [key for key in files if "content" in changed_since_apply(self._entries[key], answer.observed[key])]
+        edited = list(filter(self._has_edited_text, answer.observed))
         if not edited:
             return
         recorded = self._ledger.entries(self._machine).values()  # a line of the file may belong to another stack
@@ -357,6 +366,12 @@ class _Visit:
             entry = self._entries[key]
             claim = deciding_claim(entry, None)
             if room <= 0 or claim is None or entry.is_hidden or key.identity in private:
+                continue
+            if key.kind != "path":
+                args = self._ledger.arguments(claim.arguments)
+                if args is not None and entry.may_show_text and key.id.file not in private:
+                    remote, args = self._connect.again(claim.route, args, check_mode=True, diff=True)
+                    answer.diffs[key] = await diff_of_part(remote, claim.module, args, key.id.file)
                 continue
             applied = applied_text(self._ledger, entry)
             if applied is None:

@@ -20,6 +20,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.runs import read_runs
 from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.plan.model.steps import HostStatus
+from pyplay.plan.render.access_lines import controls_access
 from pyplay.recording.controller.last_declared import LastWanted
 from pyplay.recording.worker.protection import check_removals, refuse
 from pyplay.removal.common.existing import check_names
@@ -128,7 +129,8 @@ def _probe_removals(
     probed = probe_orphans(remover, [*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
         probed = tuple(
-            removal if kind_of(removal.key.kind).is_part else removal.with_probe(diff=None) for removal in probed
+            each if kind_of(each.key.kind).is_part or controls_access(each.key.id) else each.with_probe(diff=None)
+            for each in probed
         )
     probed_replaced = probed[: len(replaced)]
     probed_orphans = probed[len(replaced) :]

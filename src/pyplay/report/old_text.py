@@ -55,6 +55,8 @@ class Writer:
         lines = set(self.text.split("\n")).intersection((*old, *new))
         if traits.name in ("lineinfile", "blockinfile") and not self._arguments.get("backrefs"):
             lines |= set(new).difference(old)
+        if (job := self._arguments.get("job")) and not self._arguments.get("env"):  # `cron` adds the schedule
+            lines.update(line for line in (*old, *new) if line.endswith(f" {job}"))
         return lines
 
 

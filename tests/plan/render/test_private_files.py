@@ -79,9 +79,9 @@ def test_the_text_is_shown_if_the_file_is_world_readable_or_with_diff(pyplay, na
         pytest.param([CREATE, RECURSE], {}, id="by a recursive mode"),
         pytest.param([CREATE, RECURSE], {"mode": 0o640, "directory_mode": 0o751}, id="by one that changes nothing yet"),
         pytest.param(
-            [COMMAND, with_options(CREATE, dest="{{ playbook_dir }}/etc/made/conf", mode="0644")],
+            [COMMAND, with_options(CREATE, dest="{{ playbook_dir }}/etc/made/conf")],
             {},
-            id="in a directory that a command makes",
+            id="without a mode, where a command may make it",
         ),
         pytest.param([{"file": {"path": "{{ playbook_dir }}/etc", "mode": "0700"}}, COPY], {}, id="by an earlier one"),
         pytest.param([COMMAND, with_options(EDIT, path=NEW_FILE)], {}, id="made by a command"),
@@ -102,6 +102,12 @@ def test_a_new_file_in_a_new_directory_is_shown(pyplay):
     path = "{{ playbook_dir }}/etc/app/conf"
     write(pyplay, COMMAND, directory, with_options(CREATE, dest=path), {"file": {"path": path, "mode": "+x"}})
     assert "+canary-new" in output(pyplay, "plan", "site.yml")
+
+
+@pytest.mark.parametrize(("mode", "is_shown"), [("0644", True), ("a+r", True), ("u+x", False), ("0640", False)])
+def test_the_declared_mode_decides_in_a_directory_that_a_command_makes(pyplay, mode, is_shown):
+    write(pyplay, COMMAND, with_options(CREATE, dest="{{ playbook_dir }}/etc/made/conf", mode=mode))
+    assert ("canary-new" in output(pyplay, "plan", "site.yml")) == is_shown
 
 
 def test_the_diff_of_a_third_party_module_follows_the_mode_of_its_file(pyplay):

@@ -13,6 +13,7 @@ from __future__ import annotations
 import json
 import re
 from contextlib import suppress
+from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.booleans import read_boolean
@@ -22,6 +23,8 @@ from pyplay.ledger.resources.model import DIGESTS
 from pyplay.plan.model.steps import Step, Verdict
 from pyplay.plan.model.traits import TEXT_OPTIONS
 from pyplay.plan.model.values import Pending, is_known
+from pyplay.plan.render.access_lines import public_line
+from pyplay.plan.render.private_files import syntax_of_step
 from pyplay.remote.module_utils.no_log import MASK, mask_logins
 from pyplay.remote.module_utils.secret_names import may_be_secret, names_secret
 from pyplay.report.places import without_password_in
@@ -37,6 +40,8 @@ if TYPE_CHECKING:
 SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
 """The options that say what a task acts on, such as a path. They are shown for any module."""
 
+_NOT_SHOWN = "(not shown without --diff)"
+_ANY_SCHEDULE = "@daily "
 _FILE_OPTIONS = options_in({"options": {}, "file_options": True})
 _NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # of a query or a form
 _NAME = re.compile(r"""(?<![\w./@%\[\]-])([\w.%\[\]-]++)\\?["']? *+[=:>] *+""")
@@ -187,7 +192,7 @@ class ShownArguments:
     def _shown(self, name: str) -> Any:
         """Return the value of an argument without its secrets."""
         if self._table.names.get(name, name) in self._text_options:
-            return "(not shown without --diff)"
+            return self._public_text(name)
         option = self._option(name)
         value = self._hide(self._value(name))
         if self._traits.is_third_party:
@@ -197,6 +202,14 @@ class ShownArguments:
         if is_secret or self._table.names.get(name) in self._traits.confidential:
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         return without_credentials(value)
+
+    def _public_text(self, name: str) -> str:
+        """Return the public lines of an argument that holds text of a private file."""
+        text, syntax = str(self._hide(self._value(name))), syntax_of_step(self._step)
+        if self._traits.name == "cron" and read_boolean(self._given.get("env", False)) is False:
+            return public_line(_ANY_SCHEDULE + text, syntax).removeprefix(_ANY_SCHEDULE)
+        lines = (public_line(line, syntax) or _NOT_SHOWN for line in text.splitlines())
+        return "\n".join(line for line, _ in groupby(lines)) or _NOT_SHOWN
 
     def _without_likely_secrets(self, name: str, value: Any, siblings: Mapping[str, Any]) -> Any:
         """Return the `value` of the option `name` without what may be secret. `siblings` are the options beside it."""

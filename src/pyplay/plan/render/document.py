@@ -28,7 +28,7 @@ from pyplay.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, m
 from pyplay.plan.model.values import may_become
 from pyplay.plan.render.arguments import ShownArguments
 from pyplay.plan.render.overview import overview_document
-from pyplay.plan.render.private_files import counted, private_steps
+from pyplay.plan.render.private_files import counted, private_steps, public_changes, syntax_of_step
 from pyplay.plan.render.removals_document import orphans_document, pending_work_document, removal_document
 from pyplay.plan.render.secret_diffs import file_names
 from pyplay.report.masking import mask_texts
@@ -191,7 +191,7 @@ def _step(
         **_if_set(may_write=step.may_write, irreversible=step.irreversible and has_ledger),
         **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
-        "diff": hide(counted(diff)) if is_private_file else diff,
+        "diff": hide(counted(diff, syntax_of_step(step))) if is_private_file else diff,
     }
 
 
@@ -265,13 +265,16 @@ def _diff_texts(
     files: SecretFiles,
     private: Collection[int],
 ) -> dict[int, str]:
-    """Return the diffs by the identity of their step. Those of `private` steps are to be counted, and not masked."""
+    """Return the diffs by the identity of their step. Those of which nothing will be shown are not masked."""
     steps = {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs and not step.private}
     texts: dict[int, str] = {}
     for key, step in steps.items():
         writer = Writer(step.action, step.arguments)
         diffs = [without_unknown_deletions(diff) for diff in _informative_diffs(step)]
-        texts[key] = diff_text(diffs if key in private else hide([files.shown(diff, writer) for diff in diffs]))
+        if key in private:
+            texts[key] = diff_text(diffs)
+        if key not in private or public_changes(texts[key], syntax_of_step(step)):
+            texts[key] = diff_text(hide([files.shown(diff, writer) for diff in diffs]))
     return texts
 
 

@@ -32,7 +32,9 @@ from typing import TYPE_CHECKING
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import path_in_project
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.plan.model.traits import TEMPORARY_PATH
+from pyplay.plan.render.access_lines import controls_access
 from pyplay.plan.render.document import NO_WAY_BACK
 from pyplay.plan.render.file_edits import joined_edits
 from pyplay.plan.render.folding import folded
@@ -218,7 +220,10 @@ class Paragraphs:
         if self._is_brief:
             # A task that creates a file to put a part in it has two resources, but its diff is about one file.
             files = {resource["id"].partition("#")[0] for resource in resources if not resource["implied"]}
-            yield from diff_lines(step["diff"], len(files), is_brief=True)
+            is_access = any(controls_access(ResourceId("path", file)) for file in files)
+            for line in diff_lines(step["diff"], len(files), is_brief=True):
+                # Long new text is omitted, but a reviewer must see each new job, rule and key.
+                yield line._replace(kind=Kind.CHANGE) if is_access and line.kind is Kind.NEW_TEXT else line
         else:
             yield from diff_lines(step["diff"], len(resources))
         if step["replacement"]:

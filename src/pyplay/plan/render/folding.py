@@ -15,6 +15,9 @@ from collections import defaultdict
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.ledger.resources.model import ResourceId
+from pyplay.plan.render.access_lines import controls_access
+
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
@@ -71,6 +74,8 @@ def _similarity_key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, 
     if step["verdict"] not in ("none", "change") or step["replacement"] or change not in ("none", "create", "update"):
         return ""
     if change == "create" and resource["kind"] != "path":  # the name of a package or user is what a reviewer reads
+        return ""
+    if controls_access(ResourceId(resource["kind"], resource["id"])):
         return ""
     # The first two lines of a diff name the file, so they are not compared.
     bodies = [] if change == "create" else [text.split("\n", 2)[-1] for text in diffs.get(resource["id"], ())]

@@ -12,7 +12,9 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import Unreadable
+from pyplay.ledger.shown import attributes_of
 from pyplay.plan.model.removals import IS_PUBLIC, Disposition, Orphans, Removal
+from pyplay.plan.render.access_lines import public_line, public_syntax
 from pyplay.plan.render.private_files import counted
 from pyplay.report.masking import mask_texts
 
@@ -49,9 +51,10 @@ def orphans_document(
             context = {} if removal.key.kind == "path" else {"context": 0}
             diff = diff_text(hide(dict(removal.probe.diff)), **context)
             is_shown = shows_private or removal.probe.diff.get(IS_PUBLIC)
+            syntax = public_syntax([removal.key.id])
             if not removal.remains:
-                item["diff"] = diff if is_shown else counted(diff)
-            elif is_shown and (line := _only_removed_line(diff)):
+                item["diff"] = diff if is_shown else counted(diff, syntax)
+            elif line := _only_removed_line(diff) if is_shown else public_line(_only_removed_line(diff), syntax):
                 item["label"] = f"'{line}' in {hide(removal.key.id.file)}"
         items_by_scope[removal.key.scope].append(item)
         removals_by_scope[removal.key.scope].append(removal)
@@ -132,6 +135,9 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         "before_destroy": [hide(action["name"]) for action in removal.before],
         "after_destroy": [hide(action["name"]) for action in removal.after],
     }
+    if entry.key.kind == "sudoers_rule" and removal.disposition is Disposition.REMOVE:  # its module gives no diff
+        rule = (attributes_of(entry, entry.attributes) or {}).items()
+        document["attributes"] = [{"name": name, "before": hide(value), "after": None} for name, value in rule if value]
     if entry.label != entry.shown.identity:
         document["label"] = hide(entry.label)
     if removal.advice.evidence:  # for a resource that stays, it may quote the name of the task

@@ -36,6 +36,7 @@ from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.user_directories import user_directories
 from pyplay.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
+from pyplay.plan.render.access_lines import controls_access
 from pyplay.removal.common.dispositions import describe, waiting_for
 from pyplay.removal.common.needs import may_bring, users_of
 from pyplay.removal.common.order import Graph
@@ -124,9 +125,8 @@ class RemovalCall:
             outcomes = _with_assumed_successes(self._removals, outcomes)
             if not connect.is_locked_out:
                 outcomes = await with_lockouts(connect, self._removals, outcomes)
-            if not self._diff:
-                outcomes = [replace(outcome, diff=None) for outcome in outcomes]
-            return outcomes
+            pairs = zip(self._removals, outcomes, strict=False)
+            return [outcome if self._shows_diff(removal) else replace(outcome, diff=None) for removal, outcome in pairs]
         # Retry the resources that have not come back, for as long as each attempt brings back at least one.
         self._is_retrying = True
         has_progressed = len(outcomes) == len(self._removals)  # there is no retry if the machine had to stop
@@ -145,6 +145,9 @@ class RemovalCall:
         for route in distinct_routes.values():
             with suppress(AuthorError, BecomeError, HostUnreachable, RunnerError):  # its removals report that
                 await connect.identify(route)
+
+    def _shows_diff(self, removal: Removal) -> bool:
+        return self._diff or (self._check and controls_access(removal.key.id))
 
     async def _attempt(self, connect: DirectAccess, due: Sequence[Removal]) -> list[RemovalAnswer]:
         """Try each of the `due` removals once, and return their outcomes. There are fewer if the machine must stop."""
@@ -249,7 +252,7 @@ class RemovalCall:
         """Return what the undo module is sent for `removal`."""
         undo_data = undo_data_of(self._ledger, removal)
         item = item_for(removal, undo_data, untrusted_creator(removal, undo_data))
-        item["diff"] = self._diff or (self._check and may_grant_sudo(removal))
+        item["diff"] = self._shows_diff(removal) or (self._check and may_grant_sudo(removal))
         # The probe found the path missing, so a file there now is from the script of a package that has come back.
         if removal.key.kind == "path" and removal.key.id in self._returning and self._reinstalled and not self._check:
             item["force"] = True

@@ -47,7 +47,7 @@ from pyplay.planning.worker.predict.probed_step import conclude_probe
 from pyplay.planning.worker.predict.probes import Judgement, judge
 from pyplay.planning.worker.predict.shown_arguments import with_shown_arguments
 from pyplay.planning.worker.predict.signatures import signature_of
-from pyplay.planning.worker.predict.undecided_probes import with_probes, with_readable_files
+from pyplay.planning.worker.predict.undecided_probes import with_probes, with_readable_files, with_revoked_access
 from pyplay.planning.worker.predict.undecided_step import leave_undecided, undecided_step
 from pyplay.planning.worker.predict.variable_files import add_command
 from pyplay.recording.worker.item_recorder import contacts_host, replay_key_name
@@ -190,6 +190,7 @@ class PlannedItem:
         if is_command and self._probe.machine() == CONTROLLER:
             add_command(self._probe.journal, self._item.task.label, self._item.arguments or self._item.task.args)
         if draft.step is not None:
+            draft.step = await with_revoked_access(draft.step, self._probe)
             draft.step = await with_readable_files(with_shown_arguments(draft.step, self._item), self._probe)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
             self.signature = await signature_of(self._recorder, draft.step, self._remote)

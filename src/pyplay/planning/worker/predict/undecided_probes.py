@@ -9,6 +9,7 @@ effects.
 
 from __future__ import annotations
 
+import base64
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, cast
 
@@ -21,10 +22,12 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping
+from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.forecast import ABSENT, SILENT, Effect, Forecast
 from pyplay.plan.model.steps import CONTROLLER, Call
 from pyplay.plan.model.traits import TEXT_OPTIONS, paths_to_follow
 from pyplay.plan.model.values import to_stored
+from pyplay.plan.render.access_lines import controls_access
 from pyplay.remote.module_utils.readability import keeps_readable
 from pyplay.report.secret_files import path_in
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
@@ -88,6 +91,25 @@ async def _probed(step: Step, probe: ItemProbe) -> Step:
     # The apply needs the route to look at the same files again.
     claimant.take_route(*await call.remote.route())
     return replace(step, undecided=replace(step.undecided, probes=probes), route=claimant.route)
+
+
+async def with_revoked_access(step: Step, probe: ItemProbe) -> Step:
+    """Return `step` with a diff of the jobs, sudo rules or keys whose file it deletes. Its module gives none."""
+    removed = [each.id for each in (*step.resources, *step.outlook.preview) if each.change is Change.REMOVE]
+    if not removed or removed[0].kind not in ("path", "sudoers_rule") or not controls_access(removed[0]):
+        return step
+    has_text = any(isinstance(diff.get("before"), str) for diff in step.diffs)
+    if has_text or step.private or step.keywords.hides_diff or not can_ask_host(step, probe):
+        return step
+    kind, identity = removed[0]
+    path = identity if kind == "path" else "/".join(identity.rsplit(":", 1))
+    with tolerating_errors(probe), suppress(KeyError, TypeError, ValueError):
+        remote = extra_call(probe, probe.recorder.item.templar(), {}, diff=False).remote
+        text = base64.b64decode((await remote.module("ansible.builtin.slurp", {"src": path}))["content"]).decode()
+        if len(text) <= probe.recorder.item.context.settings.max_diff_size:
+            probe.readable_files[path] = False
+            return replace(step, diffs=({"before": text, "after": "", "before_header": path},))
+    return step
 
 
 async def with_readable_files(step: Step, probe: ItemProbe) -> Step:
