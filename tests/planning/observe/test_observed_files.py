@@ -227,6 +227,39 @@ def test_nothing_that_a_command_with_no_log_destroys_is_shown_or_saved(pyplay, e
     assert CANARY not in out + refusal + str(snapshot(etc))
 
 
+@pytest.mark.parametrize(
+    ("task", "shown"),
+    [
+        pytest.param({"command": "touch {{ etc }}/{{ token }}.key"}, "********.key", id="a variable"),
+        pytest.param({"command": "touch {{ etc }}/Zk4qT9vLw2.key"}, "********.key", id="a literal token"),
+        pytest.param({"command": "touch {{ etc }}/{{ phrase }}.key"}, "********-********.key", id="plain words"),
+        pytest.param(shell("Make", "touch id$T.key", environment={"T": "{{ token }}"}), "********.key", id="derived"),
+        pytest.param(shell("Make", "echo {{ token }} >server.key"), "server.key", id="a name without a value"),
+    ],
+)
+def test_the_values_of_a_task_with_no_log_are_masked_in_the_names_of_its_files(pyplay, etc, task, shown):
+    write_play(
+        pyplay, etc, task | {"name": "Make", "no_log": True, "vars": {"token": "Zk4qT9vLw2", "phrase": "horse-staple"}}
+    )
+    out = run(pyplay, *APPLY, "-v")
+    assert listed(out, etc) == [f"created {shown}"]
+    out += run(pyplay, "runs", "changes", "--host", "localhost", "--json") + run(pyplay, "runs", "show", "--json")
+    out += run(pyplay, "undo", "last", "--check", "--restore-files", "Make") + run(pyplay, *UNDO, code=2)
+    [file] = etc.glob("*.key")
+    file.write_text("used")
+    out += run(pyplay, "drift") + run(pyplay, "drift", "--json")
+    assert ("Zk4qT9" in out, "horse" in out) == (False, False)
+
+
+def test_a_token_in_a_name_stays_masked_for_later_tasks_and_a_plain_word_does_not(pyplay, etc):
+    make = shell(
+        "Make", "touch {{ token }} {{ site }}.pem", no_log=True, vars={"token": "Zk4qT9vLw2", "site": "shopping"}
+    )
+    write_play(pyplay, etc, make, shell("Protect", "chmod 600 Z* s*", changed_when=False))
+    out = run(pyplay, *APPLY) + run(pyplay, "undo", "last", "--check", code=2) + run(pyplay, "runs", "show", "--json")
+    assert ("Zk4qT9" in out, "shopping.pem" in out) == (False, True)
+
+
 def test_a_later_diff_hides_what_a_secret_task_has_written_and_the_ledger_encrypts_it(pyplay, etc):
     pyplay.write({"canary": CANARY + "\n"})
     write_play(pyplay, etc, shell("Write", f"cat {pyplay.root}/canary >>app.conf", no_log=True))

@@ -31,10 +31,13 @@ from pyplay.ledger.claims import Report
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, Observation
 from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.ledger.resources.kept import without_text
+from pyplay.plan.render.access_lines import controls_access
 from pyplay.planning.worker.observe.overlaps import Overlaps, may_meet_other_hosts
+from pyplay.planning.worker.observe.private_names import name_mask
 from pyplay.recording.worker.attachments import Attachments, LedgerNotes
 from pyplay.recording.worker.claim_metadata import naming_fields
 from pyplay.recording.worker.claiming import Claimant, machine_behind
+from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.contract.messages import FileChange
@@ -159,9 +162,13 @@ class TaskWatch:
             or secrets.occur_in(inputs)
             or holds_secret(inputs, secrets)
         )
+        if item.outcome.private:
+            written = [item.task.args, item.task.environment]
+            mask = name_mask(written, [call.args, remote.environment], watch.request["directories"], secrets)
+            files = [file._replace(shown_path=mask(file.shown_path)) for file in files]
         if has_overlapped or may_meet_other_hosts(item, claimant.machine):
-            paths = (file.resource.id.identity for file in files)
-            self._unattributed |= {(item.target, path): None for path in paths if path != only_file}
+            others = (file for file in files if file.resource.id.identity != only_file)
+            self._unattributed |= {(item.target, file.shown_path): None for file in others}
             files = [file for file in files if file.resource.id.identity == only_file]
         self._seen.append(_Seen(recorder, claimant, files, only_file, has_own_diff=bool(answer.get("diff"))))
 
@@ -202,15 +209,16 @@ class TaskWatch:
         )
         managed = {path for resource in seen.recorder.resources if resource.changes for path in resource.writes}
         shows_diff = not is_secret and task.diff in (None, True)
-        for resource, is_public_text, _texts in seen.files:
+        for resource, shown_path, is_public_text, _texts in seen.files:
             path = resource.id.identity
             if path in managed:
                 continue
             is_whole_effect = path == seen.only_file
             observation = Observation.WHOLE_EFFECT if is_whole_effect else self._database or Observation.OTHER_EFFECTS
             secret = ["content", *((SECRET_TEXT, "target") if is_secret else ())]
-            secret += [PLAIN_TEXT] if is_public_text and shows_diff else []
-            secret += [IDENTITY] if holds_secret(path, secrets) else []
+            is_rule = is_whole_effect and controls_access(resource.id)  # as the module `sudoers` writes it
+            secret += [PLAIN_TEXT] if (is_public_text or is_rule) and shows_diff else []
+            secret += [IDENTITY] if shown_path != path or holds_secret(path, secrets) else []
             # No undo restores the files of a task that has changed a database, so their content is not saved.
             kept = resource.kept if is_whole_effect or not self._database else dict[str, object]()
             if item.outcome.private:
@@ -226,8 +234,9 @@ def _shown(all_seen: Iterable[_Seen], *, is_secret: bool) -> Iterator[FileChange
         for file in seen.files:
             shown = file._replace(texts=None) if is_secret or seen.has_own_diff else file
             by_file.setdefault((str.__str__(seen.recorder.item.target), file.resource.id.identity), []).append(shown)
-    for (host, path), changes in sorted(by_file.items()):
+    for (host, _), changes in sorted(by_file.items()):
         first, last = changes[0], changes[-1]
+        path = next((file.shown_path for file in changes if MASK in file.shown_path), first.shown_path)
         before, after = first.resource.before, last.resource.after
         if before == after and not any(map(_has_unread_content, (first.resource, last.resource))):
             continue
@@ -260,6 +269,7 @@ class ChangedFile(NamedTuple):
     """A resource of the kind `path`, and whether a diff may show it. If one was asked for, `texts` are its sides."""
 
     resource: Resource
+    shown_path: str
     is_public_text: bool
     texts: tuple[str, str] | None
 
@@ -289,13 +299,14 @@ def _changed_file(fields: Any) -> ChangedFile:
     if not is_map(fields):
         raise BadResourceError("a changed file must be a mapping")
     [resource] = resources_of([{key: fields.get(key) for key in ("kind", "id", "change", "before", "after", "kept")}])
-    if resource.id.kind != "path" or not resource.id.identity.startswith("/") or not resource.changes:
+    path = resource.id.identity
+    if resource.id.kind != "path" or not path.startswith("/") or not resource.changes:
         raise BadResourceError("a changed file must have an absolute path and a change")
     match fields.get("texts"):
         case [str(before), str(after)]:
-            return ChangedFile(resource, is_public_text=True, texts=(before, after))
+            return ChangedFile(resource, path, is_public_text=True, texts=(before, after))
         case _:
-            return ChangedFile(resource, is_public_text=fields.get("is_public_text") is True, texts=None)
+            return ChangedFile(resource, path, is_public_text=fields.get("is_public_text") is True, texts=None)
 
 
 @asynccontextmanager

@@ -1,0 +1,48 @@
+"""Mask the values of a task with `no_log` in the names of the files that it has changed.
+
+Only a value that looks like a token also becomes a secret of the run, since a later task may change the same file. An
+ordinary word, such as a domain's name, would garble all other output.
+"""
+
+from __future__ import annotations
+
+import re
+from itertools import filterfalse
+from typing import TYPE_CHECKING
+
+from pyplay.language.templating.secrets import Hidden
+from pyplay.remote.module_utils.no_log import MASK, texts_in
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.language.templating.secrets import SecretTexts
+
+_WORD = re.compile(r"[^\W_]+")
+_PLAIN_WORD = re.compile(r"[A-Z]?[a-z]*+\d{,4}|[A-Z]++")  # unlike a token
+_MIN_WITHIN_WORD = 6  # characters; a shorter value would be found by chance
+
+
+def name_mask(written: object, sent: object, directories: Sequence[str], secrets: SecretTexts) -> Callable[[str], str]:
+    """Return a function that masks, in a path, the words of what a task has `sent` to its host.
+
+    Two things stay: the plain words of the task's arguments as they are `written`, and the watched `directories`.
+    """
+    values = _words(sent) - set(filter(_PLAIN_WORD.fullmatch, _words(written)))
+    long_values = [value for value in values if len(value) >= _MIN_WITHIN_WORD]
+
+    def mask_word(word: re.Match[str]) -> str:
+        found = [value for value in long_values if value in word[0]]
+        for token in filterfalse(_PLAIN_WORD.fullmatch, found):
+            secrets.add(Hidden(token))
+        return MASK if found or word[0] in values else word[0]
+
+    def mask(path: str) -> str:
+        start = max((len(directory) for directory in directories if path.startswith(directory)), default=0)
+        return path[:start] + _WORD.sub(mask_word, path[start:])
+
+    return mask
+
+
+def _words(value: object) -> set[str]:
+    return {word for text in texts_in(value) for word in _WORD.findall(text)}
