@@ -157,7 +157,7 @@ def _seconds(run: Document | None) -> int:
 
 
 def _changes(run: Document | None) -> int:
-    return (run and run["changes"]) or 0
+    return (run["changes"] or 0) if run else 0
 
 
 _METRICS: tuple[tuple[str, str, Callable[..., int], str], ...] = (
