@@ -86,11 +86,12 @@ def describe_changes(
 
     `entries` are those of the machine. The files in `drifted` are already listed as drift.
     """
-    managed = [entry for entry in entries if entry.is_named and any(not claim.implied for claim in entry.claims)]
+    named = [entry for entry in entries if entry.is_named]
+    managed = [entry for entry in named if any(not claim.implied for claim in entry.claims)]
     paths = {entry.key.identity: entry for entry in managed if entry.key.kind == "path"}
     # By directory: a resource in it, or else the directory itself.
     neighbours = paths | {posixpath.dirname(entry.key.id.file): entry for entry in managed}
-    hidden = {entry.key.id.file for entry in managed if entry.is_hidden}
+    hidden = {entry.key.id.file for entry in named if entry.is_hidden}
     hidden.update(path for path, file in observed.items() if file.is_hidden)
     described: list[dict[str, Any]] = []
     packaged: list[str] = []

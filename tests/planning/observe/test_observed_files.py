@@ -234,6 +234,7 @@ def test_nothing_that_a_command_with_no_log_destroys_is_shown_or_saved(pyplay, e
         pytest.param({"command": "touch {{ etc }}/Zk4qT9vLw2.key"}, "********.key", id="a literal token"),
         pytest.param({"command": "touch {{ etc }}/{{ phrase }}.key"}, "********-********.key", id="plain words"),
         pytest.param(shell("Make", "touch id$T.key", environment={"T": "{{ token }}"}), "********.key", id="derived"),
+        pytest.param({"command": "touch {{ etc }}/{{ 'shop' }}"}, "shop", id="a short word"),
         pytest.param(shell("Make", "echo {{ token }} >server.key"), "server.key", id="a name without a value"),
     ],
 )
@@ -245,10 +246,18 @@ def test_the_values_of_a_task_with_no_log_are_masked_in_the_names_of_its_files(p
     assert listed(out, etc) == [f"created {shown}"]
     out += run(pyplay, "runs", "changes", "--host", "localhost", "--json") + run(pyplay, "runs", "show", "--json")
     out += run(pyplay, "undo", "last", "--check", "--restore-files", "Make") + run(pyplay, *UNDO, code=2)
-    [file] = etc.glob("*.key")
+    [file] = etc.glob(shown.replace("********", "*"))
     file.write_text("used")
     out += run(pyplay, "drift") + run(pyplay, "drift", "--json")
     assert ("Zk4qT9" in out, "horse" in out) == (False, False)
+
+
+def test_drift_hides_a_new_file_in_a_directory_that_has_a_secret_name(pyplay, etc):
+    copy = {"copy": {"dest": "{{ etc }}/{{ token }}/", "src": "site.yml"}, "no_log": True, "vars": {"token": CANARY}}
+    write_play(pyplay, etc, copy)
+    run(pyplay, *APPLY)
+    (etc / CANARY / "new").touch()
+    assert "unmanaged (secret): created" in run(pyplay, "drift")
 
 
 def test_a_token_in_a_name_stays_masked_for_later_tasks_and_a_plain_word_does_not(pyplay, etc):

@@ -10,6 +10,7 @@ import re
 from itertools import filterfalse
 from typing import TYPE_CHECKING
 
+from pyplay.language.templating.secrecy.hidden import is_common
 from pyplay.language.templating.secrets import Hidden
 from pyplay.remote.module_utils.no_log import MASK, texts_in
 
@@ -26,7 +27,8 @@ _MIN_WITHIN_WORD = 6  # characters; a shorter value would be found by chance
 def name_mask(written: object, sent: object, directories: Sequence[str], secrets: SecretTexts) -> Callable[[str], str]:
     """Return a function that masks, in a path, the words of what a task has `sent` to its host.
 
-    Two things stay: the plain words of the task's arguments as they are `written`, and the watched `directories`.
+    What stays are the plain words of the task's arguments as they are `written`, the watched `directories`, and a name
+    that is one short word.
     """
     values = _words(sent) - set(filter(_PLAIN_WORD.fullmatch, _words(written)))
     long_values = [value for value in values if len(value) >= _MIN_WITHIN_WORD]
@@ -39,7 +41,8 @@ def name_mask(written: object, sent: object, directories: Sequence[str], secrets
 
     def mask(path: str) -> str:
         start = max((len(directory) for directory in directories if path.startswith(directory)), default=0)
-        return path[:start] + _WORD.sub(mask_word, path[start:])
+        names = path[start:].split("/")
+        return path[:start] + "/".join(name if is_common(name) else _WORD.sub(mask_word, name) for name in names)
 
     return mask
 
