@@ -187,7 +187,7 @@ HARMLESS = {
     ],
     "one task had a Python of its own": [
         [
-            {"file": {"path": "/opt/python", "src": "/usr/bin/python3", "state": "link"}},
+            {"command": "ln -s /usr/bin/python3 /opt/python"},
             {"file": {"path": "/opt/python", "state": "absent"}, "vars": {"ansible_python_interpreter": "/opt/python"}},
         ]
     ],

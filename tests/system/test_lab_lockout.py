@@ -50,7 +50,7 @@ def test_only_what_the_own_login_may_need_gets_a_warning(lab, run):
     assert risks(AS_ADMIN) == {"Rule", "Line", "User", "Key", "Alias"}
     preview = run("undo", "last", "--check", AS_ADMIN)
     assert WARNING in preview
-    assert "NOPASSWD" not in preview
+    assert "-admin ALL=(ALL) NOPASSWD: ALL" in preview
     lab.write("site.yml", PLAY.replace("- {name: Rule", "#"))
     assert WARNING in run("plan", "site.yml", "--prune", AS_ADMIN)
 
