@@ -45,6 +45,7 @@ from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadResourceError, mapping_of, resources_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import ResourceId
+from pyplay.plan.model.compared import ignored_attributes
 from pyplay.plan.model.values import to_stored
 from pyplay.remote.module_utils.readability import BARRIERS, is_public
 from pyplay.tasks.parts import PREFETCHED
@@ -327,8 +328,9 @@ class _Examiner:
             instructions["each"] = to_stored(terms.each)
         if terms.approved is not None:
             mappings = list(map(mapping_of, terms.approved.resources))
-            if terms.inventories:
-                for mapping, resource in zip(mappings, terms.approved.resources, strict=True):
+            for mapping, resource in zip(mappings, terms.approved.resources, strict=True):
+                mapping["ignored"] = sorted(ignored_attributes(terms.approved, resource))
+                if terms.inventories:
                     mapping["inventory"] = terms.inventories.get(resource.id)
             instructions["approved"] = {
                 "changed": terms.approved.changed,

@@ -33,7 +33,7 @@ def test_a_difference_stops_only_its_host_and_before_any_task(pyplay: Any) -> No
         pyplay,
         ",".join(hosts),
         COMMAND,
-        {"copy": {"dest": f"{OWN}/conf", "content": "a=2\n"}},
+        {"copy": {"dest": f"{OWN}/conf", "content": "a=2\n", "mode": "u+rw"}},
         {"copy": {"dest": f"{OWN}/new", "content": ""}},
         {"lineinfile": {"path": f"{OWN}/lines", "regexp": "^a=", "line": "a=1"}},
         {"replace": {"path": f"{OWN}/text", "regexp": "=.*", "replace": "=2"}},

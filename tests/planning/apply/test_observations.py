@@ -41,7 +41,7 @@ def test_which_observations_count(planned, no_refresh, counts):
     assert bool(list(observations_of(HostPlan(steps=(planned,)), no_refresh=no_refresh))) is counts
 
 
-LINE, EDITED = {"file_content": "1"}, {"file_content": "2"}
+LINE, EDITED = {"content": "1", "file_content": "1"}, {"content": "1", "file_content": "2"}
 
 
 @pytest.mark.parametrize(
@@ -56,8 +56,8 @@ LINE, EDITED = {"file_content": "1"}, {"file_content": "2"}
         (resource(FILE, FILE), FILE | {"mode": "1"}, "", None),
         (resource(FILE, FILE), FILE | {"mode": "1"}, "exact", "changed since the plan"),
         (resource(LINE, LINE), EDITED, "", None),
-        (resource(LINE, LINE), EDITED, "settled", "file_content has changed since the plan"),
-        (resource(LINE, LINE), EDITED, "strict", "file_content has changed since the plan"),
+        (resource(LINE, LINE), EDITED, "settled", None),
+        (resource(LINE, LINE), LINE | {"content": "2"}, "settled", "content has changed since the plan"),
         (looked(exists=True), FILE, "", None),
         (looked(exists=False), FILE, "", "created since the plan"),
         (resource(None, FILE), {"side_by_side": 1}, "", None),
@@ -66,9 +66,7 @@ LINE, EDITED = {"file_content": "1"}, {"file_content": "2"}
 )
 def test_how_the_present_state_differs(seen, now, terms, line):
     planned = step(seen, settled=terms == "settled")
-    lines = Observation(planned, planned.calls[0], seen).differences(
-        now, exact=terms == "exact", strict=terms == "strict"
-    )
+    lines = Observation(planned, planned.calls[0], seen).differences(now, exact=terms == "exact")
     assert lines == ([f"path /a: {line}"] if line else [])
 
 

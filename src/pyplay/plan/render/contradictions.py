@@ -9,9 +9,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.ledger.resources.model import DIGESTS, Attributes, resource_name
+from pyplay.plan.model.compared import ignored_attributes, without
 from pyplay.report.failures import NO_LONGER_MATCHES
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import SecretFiles
@@ -39,8 +41,12 @@ def halting_result(lines: Sequence[str]) -> Result:
 
 def has_same_state(approved: Call, observed: Sequence[Resource]) -> bool:
     """Whether the host is as the plan found it, so that a mismatch must come from what the task asks for."""
-    planned = {resource.id: resource.before for resource in approved.resources}
-    return all(planned.get(resource.id, resource.before) == resource.before for resource in observed)
+    actual = {resource.id: resource.before for resource in observed}
+    for planned in approved.resources:
+        ignored = ignored_attributes(approved, planned)
+        if without(planned.before, ignored) != without(actual.get(planned.id, planned.before), ignored):
+            return False
+    return True
 
 
 def added_lines(resource: Resource) -> list[str]:
@@ -72,7 +78,7 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
         elif settled and planned[key].discards not in ("", actual[key].discards):
             differences = ["its local modifications have changed since the plan"]
         else:
-            differences = _differences(planned[key], actual[key], settled=settled)
+            differences = _differences(_compared_part(approved, planned[key]), actual[key], settled=settled)
         lines += [f"{resource_name(key.kind, key.without_digest)}: {difference}" for difference in differences]
     if lines:
         return lines
@@ -128,10 +134,20 @@ def state_differences(planned: Mapping[str, Any], actual: Attributes, secret: Co
     return lines
 
 
+def other_change_line(planned: Resource, actual: Resource) -> str:
+    """Return a line that says that a resource needs another kind of change than was planned."""
+    return f"the planned change is '{planned.change}', but the host needs '{actual.change}'"
+
+
+def _compared_part(call: Call, resource: Resource) -> Resource:
+    ignored = ignored_attributes(call, resource)
+    return replace(resource, before=without(resource.before, ignored), after=without(resource.after, ignored))
+
+
 def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[str]:
     lines: list[str] = []
     if settled and planned.change is not actual.change:
-        lines.append(f"the planned change is '{planned.change}', but the host needs '{actual.change}'")
+        lines.append(other_change_line(planned, actual))
     if settled and planned.before is not None and actual.before is not None:
         lines += state_differences(planned.before, actual.before, planned.secret)
     if not lines and planned.after is not None and actual.after is not None:

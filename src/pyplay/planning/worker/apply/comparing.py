@@ -111,7 +111,7 @@ class ComparisonRun:
     async def run(self) -> TaskResult:
         """If an earlier round found mismatches, stop the host. Otherwise compare it with the plan."""
         if self._work.found:
-            return replace(await self._run.finish(halting_result(self._work.found)), halts=True)
+            return replace(await self._run.finish(halting_result(self._work.found)), halts=True, ignored=False)
         for login in await self._logins():
             try:
                 await self._compare(login)
@@ -292,22 +292,21 @@ class ComparisonRun:
             self._unprobed.add(machine)
             return
         probes: dict[int, Mapping[ResourceId, Resource]] = {}  # by the id of a call, so that each is repeated once
-        strict = self._terms.strict
         matching: list[Step] = []  # of those that the work of other hosts may affect later
         for observation in observations:
             resource_id = observation.resource.id
             if observation.step.undecided.probes and observation.call.binding != machine_identity.get("binding"):
                 continue  # the plan has probed another machine: a task has yet to set the address
-            if resource_id in by_name and not observation.resource.endpoint:
-                current = by_name[resource_id]
-                differences = observation.differences_from(current, strict=strict)
-            elif observation.resource.change is Change.READ or observation.call.failed or not observation.step.route:
-                continue  # the planned call is not repeated here, so the task's own check must do
-            else:
+            current = None if observation.resource.endpoint else by_name.get(resource_id)
+            differences = observation.differences_from(current) if current else []
+            # What cannot be probed again here is left to the task's own check.
+            can_probe = observation.resource.change is not Change.READ and not observation.call.failed
+            needs_probe = current is None or (not differences and observation.is_undecided_by(current))
+            if needs_probe and can_probe and observation.step.route:
                 if id(observation.call) not in probes:
                     probes[id(observation.call)] = await self._probe_again(observation)
                 current = probes[id(observation.call)].get(resource_id)
-                differences = observation.differences(current.before, exact=True, strict=strict) if current else []
+                differences = observation.differences_from_probe(current) if current else []
             if current and not differences and may_follow_other_hosts(observation.step):
                 matching.append(observation.step)
             if current and self._may_be_done_by_other_host(observation.step) and observation.is_done_in(current.before):

@@ -13,9 +13,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
-from pyplay.ledger.resources.model import FILE_CONTENT, Change, resource_name
+from pyplay.ledger.resources.model import Change, resource_name
+from pyplay.plan.model.compared import ignored_attributes, without
 from pyplay.plan.model.steps import Verdict
-from pyplay.plan.render.contradictions import added_lines, state_differences
+from pyplay.plan.render.contradictions import added_lines, other_change_line, state_differences
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
@@ -41,16 +42,14 @@ class Observation(NamedTuple):
             return {} if before and before[_EXISTS] else None
         return before
 
-    def differences(self, now: Mapping[str, Any] | None, *, exact: bool, strict: bool) -> list[str]:
+    def differences(self, now: Mapping[str, Any] | None, *, exact: bool) -> list[str]:
         """Return a line for each way in which the attributes `now` differ.
 
         `exact` means that `now` comes from a repetition of the same probe, so a new or missing attribute counts, too.
-        For a part of a file, the file's other lines count only in a settled step, or if `strict` is set. The task's own
-        check does the same.
         """
-        ignored = () if self.step.settled or strict else (FILE_CONTENT,)
-        old = _without(self.state, ignored)
-        new = _without(now, ignored)
+        ignored = ignored_attributes(self.call, self.resource)
+        old = without(self.state, ignored)
+        new = without(now, ignored)
         if "side_by_side" in (new or ()) and "side_by_side" not in (old or ()):
             return []  # a plan of pyplay 0.4 shows a second kernel as a creation; the task's own check compares it
         if old is None:
@@ -61,8 +60,26 @@ class Observation(NamedTuple):
             lines = state_differences(old, new, self.resource.secret)
             if not lines and exact and old != new:
                 lines = ["changed since the plan"]
-        name = resource_name(self.resource.id.kind, self.resource.id.without_digest)
-        return [f"{name}: {line}" for line in lines]
+        return [f"{self._name}: {line}" for line in lines]
+
+    @property
+    def _name(self) -> str:
+        return resource_name(self.resource.id.kind, self.resource.id.without_digest)
+
+    def is_undecided_by(self, current: Resource) -> bool:
+        """Whether only the module can tell if the task still has the planned work, now that it finds `current`.
+
+        For example, a task that appends a group ignores the user's other groups, but not that one.
+        """
+        is_predicted = self.step.settled and self.resource.change is not Change.READ
+        return is_predicted and self.resource.id.kind != "path" and current.before != self.resource.before
+
+    def differences_from_probe(self, probed: Resource) -> list[str]:
+        """Like `differences`, for the resource as a repetition of the planned call has found it."""
+        lines = self.differences(probed.before, exact=True)
+        if not lines and self.is_undecided_by(probed) and probed.change is not self.resource.change:
+            return [f"{self._name}: {other_change_line(self.resource, probed)}"]
+        return lines
 
     def is_done_in(self, now: Mapping[str, Any] | None) -> bool:
         """Whether the planned change has been made already, according to the attributes `now`."""
@@ -73,15 +90,9 @@ class Observation(NamedTuple):
             return self.resource.changes and now == after
         return all(now.get(name, value) == value for name, value in after.items())
 
-    def differences_from(self, current: Resource, *, strict: bool) -> list[str]:
+    def differences_from(self, current: Resource) -> list[str]:
         """Like `differences`, for the resource as the host has just read it by its name."""
-        return self.differences(current.before, exact=False, strict=strict) or added_lines(current)
-
-
-def _without(state: Mapping[str, Any] | None, ignored: tuple[str, ...]) -> Mapping[str, Any] | None:
-    if state is None:
-        return None
-    return {name: value for name, value in state.items() if name not in ignored}
+        return self.differences(current.before, exact=False) or added_lines(current)
 
 
 def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation]:

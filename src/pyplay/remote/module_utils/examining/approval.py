@@ -23,7 +23,8 @@ class Approval:
 
     Attributes:
         changed: Whether the plan expects the call to change something.
-        entries: The planned resource entries, by (kind, identity).
+        entries: The planned resource entries, by (kind, identity). Each lists as `ignored` the attributes that its
+            task neither sets nor reads.
         settled: True if no earlier step of the plan can affect this call. In that case, the host's current state
             must equal the planned `before`.
         allow_newer: Whether moving attributes may differ from their approved values.
@@ -45,11 +46,11 @@ class Approval:
             planned = self.entries.get((target.kind, target.identity))
             if planned is None:
                 continue
-            if self.settled and planned["before"] != target.before:
+            if self.settled and not _starts_as_planned(planned, target.before):
                 return False
             if self.settled and planned.get("discards", target.discards) != target.discards:
                 return False
-            if is_change(planned) and not _is_consistent(planned["after"], target.wanted):
+            if is_change(planned) and not _is_consistent(_compared(planned, planned["after"]), target.wanted):
                 return False
             # Always compare the content: a template may render differently although the task's arguments are the same.
             if not _is_consistent(planned["after"], target.wanted, ("content",)):
@@ -77,6 +78,8 @@ class Approval:
         if set(by_id) != set(self.entries):
             return False
         for key, planned in self.entries.items():
+            if by_id[key].before != planned["before"]:  # the module must confirm that this makes no difference
+                return False
             if by_id[key].predicted() is None and planned["after"] is not None:  # a removal that was not planned
                 return False
             after = by_id[key].predicted() or {}
@@ -99,14 +102,15 @@ class Approval:
         if not self.settled:
             return not self.has_moved(entries)
         pairs = self._pairs(entries)
-        if any(planned["before"] != entry["before"] for planned, entry in pairs):
+        if not all(_starts_as_planned(planned, entry["before"]) for planned, entry in pairs):
             return False
         if self.allow_newer and any(entry.get("moving") for entry in entries):
             return True
         if changed != self.changed or set(_by_id(entries)) != set(self.entries):
             return False
         return all(
-            planned["change"] == entry["change"] and _is_consistent(planned["after"], entry["after"])
+            planned["change"] == entry["change"]
+            and _is_consistent(planned["after"], _compared(planned, entry["after"]))
             for planned, entry in pairs
         )
 
@@ -178,6 +182,15 @@ def contradiction(entries):
 
 def _by_id(entries):
     return {(entry["kind"], entry["id"]): entry for entry in entries}
+
+
+def _compared(planned: dict, attributes: dict) -> dict:
+    """Return those of a resource's `attributes` that are compared with its `planned` entry."""
+    return attributes and {name: attributes[name] for name in attributes if name not in planned.get("ignored", ())}
+
+
+def _starts_as_planned(planned: dict, before: dict) -> bool:
+    return _compared(planned, planned["before"]) == _compared(planned, before)
 
 
 def _moving_attributes(entry):
