@@ -27,21 +27,21 @@ def test_a_large_file_is_kept_by_its_digest_and_must_not_change(tmp_path: Path) 
         recorder.content(path)
     snapshot = recorder.finish((), (), ())
     kept.unlink()
-    replay = Replay(snapshot, writes_here=False)
+    replay = Replay(snapshot)
     assert (len(replay.content(kept)), replay.content(large)) == (MAX_FILE, str(large))
     large.write_text("other")
     with pytest.raises(OSError, match="changed after planning"):
         replay.content(large)
     with pytest.raises(AuthorError, match="too large to store"):
-        Replay(snapshot, writes_here=False)
+        Replay(snapshot)
 
 
 def test_a_source_that_is_not_in_the_plan_is_read_only_if_it_is_older(tmp_path: Path) -> None:
     (source := tmp_path / "source").write_text("text")
     snapshot, minute = Recorder().finish([str(tmp_path)], (), ()), dt.timedelta(minutes=1)
-    assert Replay(replace(snapshot, began=snapshot.began + minute), writes_here=False).content(source) == str(source)
+    assert Replay(replace(snapshot, began=snapshot.began + minute)).content(source) == str(source)
     with pytest.raises(OSError, match="changed after planning"):
-        Replay(replace(snapshot, began=snapshot.began - minute), writes_here=False).content(source)
+        Replay(replace(snapshot, began=snapshot.began - minute)).content(source)
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ Steps are indexed by their stable address, so the copies of an included task are
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from itertools import takewhile
 from typing import TYPE_CHECKING
@@ -20,6 +21,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.language.playbook.model import Attempt
+
+_SETTINGS = re.compile(r"^/etc/|/\.|(\.sh|\.env|rc)$")
+"""Matches the files that configure a machine or a login, such as `~/.bashrc`, and the scripts that those may source."""
 
 
 class Approvals:
@@ -128,7 +132,7 @@ def _find(index: Mapping[tuple[str, int], Sequence[Step]], address: str, item: i
 
 
 def _may_change_facts(step: Step) -> bool:
-    """Whether `step` may change something other than files outside `/etc`. The plan follows those into fact scripts."""
-    names = [resource.id.identity for resource in step.resources]
-    is_only_files = bool(names) and all(name.startswith("/") and not name.startswith("/etc/") for name in names)
-    return step.may_write or (step.counts_as_work and not (step.verdict is Verdict.CHANGE and is_only_files))
+    """Whether `step` may change something other than data files. The plan follows those into fact scripts."""
+    names = [resource.id.file for resource in step.resources]
+    is_only_data = bool(names) and all(name.startswith("/") and not _SETTINGS.search(name) for name in names)
+    return step.may_write or (step.counts_as_work and not (step.verdict is Verdict.CHANGE and is_only_data))

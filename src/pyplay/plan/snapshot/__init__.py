@@ -9,5 +9,6 @@ renders `motd.j2`, which has a `{{ 60 | random }}`, and that somebody edits the 
 4. The apply installs a `Replay` (`replay`), which answers with the stored text and the same number.
 
 `view` has what `Recorder` and `Replay` share. `observations` decides what the apply reads again, because its own tasks
-may have changed it. Credentials are never stored, and are read afresh.
+may have changed it. `own_writes` tells which files they have written. Credentials are never stored, and
+are read afresh.
 """

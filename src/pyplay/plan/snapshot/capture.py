@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -149,12 +150,12 @@ def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Gener
         or key_of((LOOKUP_WRITES,)) in snapshot.records
         or any(map(_may_write_to_controller, _distinct_steps(plan)))
     )
-    replay = Replay(snapshot, writes_here=writes_here)
     started_in = Path.cwd()
     planned_in = Path(snapshot.directory)
     with (
+        tempfile.NamedTemporaryFile(prefix="pyplay-apply-") as task_log,
         contextlib.chdir(planned_in if os.access(planned_in, os.X_OK) else "."),
-        replay.installed(),
+        (replay := Replay(snapshot, task_log.name if writes_here else "")).installed(),
         recording_in(_checkout_of(plan, playbooks, planned_in, started_in), planned_in),
     ):
         try:

@@ -103,7 +103,7 @@ class ExtraFiles:
         if task.loop_with in _FILE_LOOPS or any(isinstance(each, str) and "{" in each for each in sources):
             sources.append(task.loop)
         directories = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path), basedir]
-        for name in _strings_in(sources):
+        for name in strings_in(sources):
             first_word = name.partition(" ")[0] if traits.text == "command" else name
             for path in _existing(first_word, directories):
                 self.add_tree(path)
@@ -183,12 +183,13 @@ def _existing(name: str, directories: Iterable[str]) -> list[str]:
     return list(filter(os.path.lexists, paths))
 
 
-def _strings_in(value: Any) -> Iterator[str]:
+def strings_in(value: Any) -> Iterator[str]:
+    """Yield the strings in `value`, at any depth."""
     if isinstance(value, str):
         yield value
     elif is_map(value) or is_list(value):
         for each in value.values() if is_map(value) else value:
-            yield from _strings_in(each)
+            yield from strings_in(each)
 
 
 def plugin_source(task: Task, args: ModuleOptions, basedir: str) -> str | None:

@@ -5,7 +5,7 @@ the review does not reach a host.
 
 These reads are not replayed:
 
-- files that the apply itself writes, so that a file which one task fetches reaches the next;
+- files that the apply itself writes, so that a file which one task fetches reaches the next (see `own_writes`);
 - credentials, which are read under the replay key `LIVE`;
 - the environment inside a lookup that has no recorded result, which runs under `NESTED`.
 
@@ -13,17 +13,19 @@ A rollback replays a revision, while the checkout holds a newer one. So it reads
 that has not changed since.
 """
 
-# ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH120, PTH208  # paths stay as users wrote them
+# ruff: noqa: PTH110, PTH112, PTH113, PTH116, PTH118, PTH119, PTH120, PTH208  # paths stay as users wrote them
 
 from __future__ import annotations
 
 import errno
+import hashlib
 import os
 import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
 from pyplay.plan.model.snapshot import (
     CONTENT,
     LISTING,
@@ -38,13 +40,12 @@ from pyplay.plan.model.snapshot import (
     file_digest,
     records_of,
 )
+from pyplay.plan.snapshot.own_writes import Author, OwnWrites
 from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.view import SnapshotView
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.inputs import Question
+    from collections.abc import Callable, Iterable
 
 _ABSENT = Failure(errno.ENOENT)
 
@@ -60,21 +61,24 @@ class _Fingerprint(NamedTuple):
 class Replay(SnapshotView):
     """Answers reads from `snapshot`.
 
-    `writes_here` is true if the plan has tasks that write files on the controller. Paths that change during the apply
-    are then read from disk.
+    There is a `task_log` if the plan has tasks that write files on the controller. Their files are read from disk.
+    `changed` has the author of each changed path that was read. If that is unknown, the path is *disputed*: the reader
+    has got the plan's copy, but its host must stop.
 
     For a large file, the snapshot holds only a digest. Raises AuthorError if such a file has changed.
     """
 
-    def __init__(self, snapshot: Snapshot, *, writes_here: bool) -> None:
+    def __init__(self, snapshot: Snapshot, task_log: str = "") -> None:
         super().__init__(snapshot)
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns = int(snapshot.began.timestamp() * 1e9)
         self._supplied = {os.path.join(place, ""): since for place, since in records_of(self.records, SUPPLIED)}
         self._started_ns = time.time_ns()
-        self._writes_here = writes_here
+        self.own_writes = OwnWrites(task_log, snapshot) if task_log else None
+        self.changed: dict[str, Author] = {}
+        self._authors: dict[tuple[str, _Fingerprint], Author] = {}
         # Note how the paths look before the first task, to tell the apply's own changes from earlier ones.
-        watched = self.records if writes_here else {}
+        watched = self.records if task_log else {}
         self._fingerprints = {path: _fingerprint(path) for path in dict(records_of(watched, *OF_PATHS))}
         self._names = {path: _names(path) for path, _ in records_of(watched, LISTING)}
         for path, content in records_of(self.records, CONTENT):
@@ -93,7 +97,8 @@ class Replay(SnapshotView):
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         """Return the plan's record of this `kind` of read for `path`, or None to read from disk."""
-        del function
+        if function is _is_disputed:
+            return self.changed.get(path) is Author.UNKNOWN
         if path and f"{kind} {path}" not in self.records:
             path = os.path.normpath(path)
         record = self.records.get(f"{kind} {path}")
@@ -101,15 +106,17 @@ class Replay(SnapshotView):
             return self._unrecorded(kind, path)
         if path not in self._fingerprints or _fingerprint(path) == self._fingerprints[path]:
             return record
-        if not self._writes_here:  # then only large files are watched
-            raise _stale_error(path)
         # List what the plan saw, with only the apply's own additions and deletions.
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
             names = _names(path)
-            deleted_names = self._names[path] - names
-            changed_names = {name for name in names if self._is_changed_by_apply(os.path.join(path, name))}
-            return sorted((set(record) - deleted_names) | changed_names)
-        return None
+            candidates = (names - set(record)) | (self._names[path] - names)
+            own = {name for name in candidates if self._is_listed_anew(os.path.join(path, name))}
+            return sorted((set(record) - own) | (own & names))
+        if self._is_changed_by_apply(path):
+            return None
+        if isinstance(record, LargeFile) and self._differs_from_plan(path):
+            raise _stale_error(path)
+        return record
 
     def _unrecorded(self, kind: str, path: str) -> Failure | None:
         """Handle a read that the plan did not make. Return a Failure, or None to read from disk.
@@ -120,8 +127,8 @@ class Replay(SnapshotView):
             return None
         if f"{OUTPUT} {path}" in self.records:
             return None
-        if absent := self._absent_ancestor(path):
-            return None if self._is_changed_by_apply(absent) else _ABSENT
+        if absent := self._absent_ancestor(path):  # a task may have moved a directory there, with old files in it
+            return None if not self._has_changed(path) and self._is_changed_by_apply(absent) else _ABSENT
         if "/ansible_collections/" in path:  # each CI job reinstalls them, so they are always newer than the plan
             return None
         if kind != STAT or not os.path.isdir(path):
@@ -160,24 +167,87 @@ class Replay(SnapshotView):
                 return "" if name in parent_listing else path
             path = parent
 
+    def _has_changed(self, path: str) -> bool:
+        """Whether anybody has changed `path` during the apply."""
+        if path in self._fingerprints:
+            return _fingerprint(path) != self._fingerprints[path]
+        return _fingerprint(path).changed_ns >= self._started_ns
+
     def _is_changed_by_apply(self, path: str) -> bool:
-        return self._writes_here and _fingerprint(path).changed_ns >= self._started_ns
+        """Whether a task has changed `path`. This notes its author in `changed`."""
+        if self.own_writes is None or not self._has_changed(path):
+            return False
+        author = self.changed[os.path.normpath(path)] = self._author_of(path, self.own_writes)
+        return author is Author.APPLY
+
+    def _is_listed_anew(self, path: str) -> bool:
+        """Whether a task has added `path` to its directory, or deleted it."""
+        if self.own_writes is None or (os.path.lexists(path) and not self._has_changed(path)):
+            return False
+        return self._author_of(path, self.own_writes) is Author.APPLY
+
+    def _author_of(self, path: str, own_writes: OwnWrites) -> Author:
+        now = _fingerprint(path)
+        if (path, now) in self._authors:
+            return self._authors[path, now]
+        # A directory changes with each file in it. A deleted path has no time, and one in a moved directory an old one.
+        is_directory = os.path.isdir(path)
+        has_time = now.changed_ns >= self._started_ns and not is_directory
+        is_new = now != _Fingerprint() and self._was_missing(path, own_writes)
+        author = own_writes.author_of(path, now.changed_ns if has_time else None, is_new=is_new)
+        if author is Author.UNKNOWN and (is_directory or not self._differs_from_plan(path)):
+            author = Author.SOMEBODY_ELSE
+        if has_time:
+            self._authors[path, now] = author
+        return author
+
+    def _was_missing(self, path: str, own_writes: OwnWrites) -> bool:
+        """Whether `path` did not exist when the plan was made, or when the apply began."""
+        if self._absent_ancestor(path) or self._fingerprints.get(path) == _Fingerprint():
+            return True
+        parent = os.path.dirname(path)
+        if path in self._fingerprints or parent in self._names:
+            return path not in self._fingerprints and os.path.basename(path) not in self._names[parent]
+        # The plan has not looked there. A new file changes its directory.
+        return self._has_changed(parent) and not own_writes.is_tracked(path)
+
+    def _differs_from_plan(self, path: str) -> bool:
+        """Whether the file `path` may have other content than the plan saw."""
+        record = self.records.get(f"{CONTENT} {path}")
+        digest = hashlib.sha256(record).hexdigest() if isinstance(record, bytes) else getattr(record, "digest", "")
+        with suppress(OSError):
+            return not (digest and os.path.isfile(path) and file_digest(path) == digest)
+        return True
+
+    def has_read_new_content(self) -> bool:
+        """Whether a task has given one of the `changed` files other content than the plan saw."""
+        written = (path for path, author in self.changed.items() if author is Author.APPLY)
+        return any(not os.path.isdir(path) and self._differs_from_plan(path) for path in written)
 
     def planned_content(self, path: str) -> bytes | None:
         """If the apply has written or deleted the file `path`, return what the plan had there. Otherwise None."""
-        if path in self._fingerprints:
-            is_changed = _fingerprint(path) != self._fingerprints[path]
-        else:
-            is_changed = self._is_changed_by_apply(path)
         record = self.records.get(f"{CONTENT} {path}")
-        return (record if isinstance(record, bytes) else b"") if is_changed else None
+        return (record if isinstance(record, bytes) else b"") if self._is_changed_by_apply(path) else None
 
     def _variable(self, name: str) -> str | None:
         value = os.environ.get(name)
         return value if CURRENT.get() in (LIVE, NESTED) else self.records.get(f"{VARIABLE} {name}", value)
 
-    def _answered(self, question: Question, key: str, value: Any) -> None:
+    def _answered(self, question: inputs.Question, key: str, value: Any) -> None:
         """Record nothing. A value that the plan did not record is computed afresh, as in a plain run."""
+
+
+def disputed_lines(paths: Iterable[str]) -> list[str]:
+    """Return the lines that stop a host which has read `paths`, or [] if none of them is disputed."""
+    with inputs.watching_paths(None):  # a cluster's worker asks the controller
+        disputed = sorted(path for path in paths if inputs.view().query_path(_is_disputed, path))
+    lines = [f"{path} changed during the apply, but no task is known to have written it" for path in disputed[:5]]
+    return lines and [*lines, "if a command writes such a file, name the file in that command, or make git ignore it"]
+
+
+def _is_disputed(_path: str) -> bool:
+    """A kind of read that only `Replay` answers."""
+    return False
 
 
 def _fingerprint(path: str) -> _Fingerprint:

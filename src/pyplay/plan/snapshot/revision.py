@@ -215,7 +215,7 @@ class RevisionRecorder(Recorder):
 
     def __init__(self, snapshot: Snapshot) -> None:
         super().__init__()
-        self._replay = Replay(snapshot, writes_here=False)
+        self._replay = Replay(snapshot)
         self.records.update({key: each for key, each in snapshot.records.items() if not isinstance(each, LargeFile)})
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:

@@ -17,12 +17,16 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin
+from pyplay.base.source import inputs
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import SOURCES, update
 from pyplay.ledger.location import root_of
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.runs import read_runs
 from pyplay.recording.controller.opening import project_of
+from pyplay.scheduler.selection import refreshes_inventory
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -66,9 +70,12 @@ def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
     update(ledger, transaction)
 
 
-def lost_sources(project: Project, ledger: Ledger, stack: str, basis: Basis | None = None) -> list[Diagnostic]:
+def lost_sources(
+    project: Project, ledger: Ledger, stack: str, basis: Basis | None = None, *, generated: bool = False
+) -> list[Diagnostic]:
     """Return an error for each inventory source that cannot be read, although the last apply with it has read it.
 
+    `generated` selects the missing sources that the playbook may yet generate, instead of all the others.
     `basis` is that of the plan, which may have been made in another checkout. Raises LedgerError.
     """
     parsed = project.inventory.parsed
@@ -81,6 +88,8 @@ def lost_sources(project: Project, ledger: Ledger, stack: str, basis: Basis | No
     errors: list[Diagnostic] = []
     for source in (source for source, was_read in parsed.items() if not was_read):
         name = _name_of(source, root)
+        if _may_be_generated(source, project) != generated:
+            continue
         if any(Path(each).is_relative_to(name) for each in earlier):  # a directory that is gone has lost its files
             message = f"the inventory source {name} cannot be read, although the last apply read it"
             note = "without its hosts and variables, tasks could remove those hosts from pools and access lists"
@@ -90,6 +99,20 @@ def lost_sources(project: Project, ledger: Ledger, stack: str, basis: Basis | No
             )
             errors.append(Diagnostic("lost-inventory", message, Origin(source), notes=(note,), help=hint))
     return errors
+
+
+def _may_be_generated(source: str, project: Project) -> bool:
+    """Whether `source` is missing, and the tasks before a refresh of the inventory name it, or are all local."""
+    if inputs.exists(source):
+        return False
+    is_named, is_local = False, True
+    for task in project.loader.tasks.values():
+        if refreshes_inventory(task) and (is_named or is_local):
+            return True
+        is_named |= Path(source).name in str(task.args)
+        targets = str(task.delegate_to or project.loader.plays[task.play_id].hosts).strip("[('\",)]")
+        is_local &= targets in LOCALHOST_NAMES or not traits_of(task.resolved_action).may_manage
+    return False
 
 
 def _sources_of_last_applies(ledger: Ledger, stack: str, owner: str, named: AbstractSet[str]) -> set[str]:

@@ -117,7 +117,7 @@ class ApplyObserver(Observer):
         self._approvals = Approvals(plan)  # finds the planned steps of a task
         self._first_check = FirstCheck(plan, options)  # compares each host before its tasks
         self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
-        self._changed_variables = ChangedVariables(project, self.unplanned)
+        self.changed_variables = ChangedVariables(project, self.unplanned, strict=options.strict)
         self._stopped = StoppedHosts(plan)
         self._later_tasks = LaterTasks(self._store, self._stopped.missing)
         self.stopped_in_always: dict[str, TaskResult] = {}  # the second contradiction of a host
@@ -175,13 +175,14 @@ class ApplyObserver(Observer):
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return the messages that send `task` to the workers, annotated with what the plan could not predict."""
-        self._changed_variables.update()
+        self.changed_variables.update()
         if not _only_reads(task):
             self._unanswered.update({(host, task.address): task for work in rounds for host in work.hosts})
         if comparisons := self._first_check.rounds(task, rounds):
             return comparisons
         rounds = self._stopped.rounds(self.unplanned.rounds(task, rounds))
-        return rounds if _only_reads(task) else self._later_tasks.rounds(iterator, task, rounds)
+        rounds = rounds if _only_reads(task) else self._later_tasks.rounds(iterator, task, rounds)
+        return self.changed_variables.rounds(rounds)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Note the hosts of the play."""
@@ -190,7 +191,7 @@ class ApplyObserver(Observer):
 
     def batch_made(self, batch: object) -> None:
         """Note the batch, for the files of its variables."""
-        self._changed_variables.batch_made(cast("Batch", batch))
+        self.changed_variables.batch_made(cast("Batch", batch))
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
@@ -198,7 +199,7 @@ class ApplyObserver(Observer):
         """Note a refresh of the inventory, which may show what earlier tasks have done."""
         del iterator, hosts, handlers
         if refreshes_inventory(task) and self.may_have_acted:
-            self._changed_variables.refresh_began()
+            self.changed_variables.refresh_began()
 
     def runs_always(self, host: str) -> bool:
         """Whether `host` has stopped at a contradiction. Its `always` tasks may return it to a load balancer."""
@@ -274,12 +275,14 @@ class ApplyObserver(Observer):
         if not result.in_doubt:  # it is known whether the task has run
             self._unanswered.pop((result.host, task.address), None)
         self.unplanned.result_received(task, result)
+        if result.includes:
+            self.changed_variables.loading_began([result.host], task)
         if not self._is_strict and self._fails_unforeseen(task, result):
             self.unplanned.block_failed(result.host, task, iterator.state(result.host))
         if not _only_reads(task):
             if _may_have_acted(task, result):
                 self._has_acted = True
-                self._changed_variables.task_acted(task, result)
+                self.changed_variables.task_acted(task, result)
             self._first_check.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
         # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.

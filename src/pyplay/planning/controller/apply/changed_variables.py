@@ -2,43 +2,60 @@
 
 A task may write `host_vars` or a file of `vars_files`, or create a machine that a refresh of the inventory then finds.
 The plan has used the old values. So the tasks that read those variables run unchecked (see `unplanned`).
+
+If such a file, or one of included tasks, has changed and no task is known to have written it, its hosts stop.
 """
 
 from __future__ import annotations
 
-import os
+import re
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import CONTROLLER
-from pyplay.plan.snapshot.replay import Replay
+from pyplay.plan.snapshot.replay import Replay, disputed_lines
 from pyplay.recording.worker.attachments import steps_of
+from pyplay.scheduler.selection import refreshes_inventory
+from pyplay.tasks.contract.comparison import ComparisonRound
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.language.playbook.model import Task
     from pyplay.planning.worker.apply.unplanned import UnplannedTasks
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
-    from pyplay.tasks.contract.messages import TaskResult
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 
 class ChangedVariables:
-    """Tells `unplanned` of the changed variables of `project`, whenever `update` is called."""
+    """Tells `unplanned` of the changed variables of `project`, whenever `update` is called.
 
-    def __init__(self, project: Project, unplanned: UnplannedTasks) -> None:
+    `awaited_sources` are the missing inventory sources that the playbook must generate before its last refresh.
+    """
+
+    def __init__(self, project: Project, unplanned: UnplannedTasks, *, strict: bool) -> None:
+        self._is_strict = strict
         self._project = project
         self._unplanned = unplanned
         self._batch: Batch | None = None
         self._may_have_written = False  # whether a task has acted on the controller
         self._is_due = False  # whether the files must be looked at again
         self._before_refresh: dict[str, Any] | None = None
+        self._refreshes_left = sum(map(refreshes_inventory, project.loader.tasks.values()))
+        self.awaited_sources: Sequence[str] = ()
+        view = inputs.view()
+        self._replay = view if isinstance(view, Replay) and view.own_writes else None
+        self._loading: dict[str, list[Task]] = {}  # by host, the includes being loaded; none for the inventory
+        self._stops: dict[str, list[str]] = {}  # by host, why it stops at its next task
+        self._stopped: set[str] = set()  # their `always` tasks still run, with the plan's files
 
     def batch_made(self, batch: Batch) -> None:
         """Note the next `batch`, whose play may have other files."""
@@ -56,6 +73,34 @@ class ChangedVariables:
         """Note that the inventory is about to be read again, after a task that may have changed it."""
         self.update()
         self._before_refresh = self._hosts()
+        self._refreshes_left -= 1
+        self.loading_began(self._before_refresh)
+
+    def loading_began(self, hosts: Iterable[str], *includes: Task) -> None:
+        """Note that the controller is about to read the files of `includes`, or else the inventory, for `hosts`."""
+        if self._replay is None:
+            return
+        if not self._loading:
+            self._replay.changed.clear()
+        for host in hosts:
+            self._loading.setdefault(host, []).extend(includes)
+
+    def rounds(self, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Return `rounds`, in which the hosts that must stop do so instead of running their task."""
+        if not self._stops:
+            return rounds
+        split: list[Round] = []
+        for work in rounds:
+            if others := tuple(host for host in work.hosts if host not in self._stops):
+                split.append(replace(work, hosts=others))
+            for host in (host for host in work.hosts if host not in others):
+                split.append(ComparisonRound(work.task_id, (host,), work.position, found=tuple(self._stops.pop(host))))
+                self._stopped.add(host)
+        return split
+
+    def _stop(self, hosts: Iterable[str], lines: list[str]) -> None:
+        if lines:
+            self._stops.update((host, lines) for host in hosts if host not in self._stopped)
 
     def update(self) -> None:
         """Report what has changed since the last call."""
@@ -67,13 +112,25 @@ class ChangedVariables:
                     self._unplanned.stop_checking(host)
             if now != before:
                 self._unplanned.add_variables(now, ("groups", "hostvars"))
-        replay = inputs.view()
-        if self._is_due and self._batch is not None and isinstance(replay, Replay):
+            if not self._refreshes_left:
+                unread = (each for each in self.awaited_sources if not self._project.inventory.parsed.get(each))
+                self._stop(now, [f"the playbook has not generated the inventory source {each}" for each in unread])
+        if (replay := self._replay) is None:
+            return
+        if self._loading:
+            self._stop(self._loading, disputed_lines(replay.changed))
+            if not self._is_strict and replay.has_read_new_content():  # as after the upgrade of a role
+                for host, includes in self._loading.items():
+                    self._unplanned.allow(host, includes)
+            self._loading = {}
+        if self._is_due and self._batch is not None:
             self._is_due = False
             names: set[str] = set()
-            for path in self._paths(self._batch):
+            for path, owner in self._paths(self._batch):
                 if (planned := replay.planned_content(path)) is not None:
                     names.update(self._names_in(path, planned), self._names_in(path, None))
+                elif path in replay.changed:
+                    self._stop(self._hosts_of(owner) if owner else self._batch.hosts, disputed_lines([path]))
             if names:
                 self._unplanned.add_variables({*self._project.inventory.hosts, *self._batch.hosts}, names)
 
@@ -85,13 +142,23 @@ class ChangedVariables:
             for name, host in inventory.hosts.items()
         }
 
-    def _paths(self, batch: Batch) -> Iterator[str]:
+    def _hosts_of(self, owner: str) -> Iterator[str]:
+        """Yield the hosts that get the variables of the file or directory `owner` in `host_vars` or `group_vars`."""
+        names = {owner, re.sub(r"\.(ya?ml|json)$", "", owner)}
+        inventory = self._project.inventory
+        for name, host in inventory.hosts.items():
+            if name in names or any(group.name in names for group in inventory.groups_of(host)):
+                yield name
+
+    def _paths(self, batch: Batch) -> Iterator[tuple[str, str]]:
+        """Yield each file of variables, with its name in `host_vars` or `group_vars`. That is "" for `vars_files`."""
         if batch.vars_files is not None:
-            yield from map(inputs.abspath, batch.vars_files.paths)
+            yield from ((inputs.abspath(path), "") for path in batch.vars_files.paths)
         for basedir in {batch.play.basedir, *(files.basedir for files in self._project.inventory.vars_files)}:
-            for kind in ("group_vars", "host_vars"):
-                for directory, _, names in inputs.walk(inputs.abspath(os.path.join(basedir, kind))):  # noqa: PTH118  # str paths
-                    yield from (os.path.join(directory, name) for name in names)  # noqa: PTH118
+            for top in (Path(inputs.abspath(basedir), kind) for kind in ("group_vars", "host_vars")):
+                for directory, _, names in inputs.walk(str(top)):
+                    paths = (Path(directory, name) for name in names)
+                    yield from ((str(path), path.relative_to(top).parts[0]) for path in paths)
 
     def _names_in(self, path: str, content: bytes | None) -> list[str]:
         """Return the variables in `content`, or else in the file `path`. The run itself reports a broken file."""

@@ -19,6 +19,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source import inputs
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
@@ -27,6 +28,7 @@ from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.forecast import OPAQUE, Effect, Forecast
 from pyplay.plan.model.steps import CONTROLLER, Verdict
+from pyplay.plan.snapshot.replay import Replay
 from pyplay.planning.worker.apply.observations import may_follow_other_hosts, observations_of
 from pyplay.planning.worker.apply.transfers import ALL_TRANSFERS, BUILT_TRANSFERS
 from pyplay.recording.worker.attachments import steps_of
@@ -159,14 +161,20 @@ class FirstCheck:
         left_out = {(machine, ALL_TRANSFERS) for machine, effects in effects_by_machine.items() if effects}
         if self._has_begun:
             left_out.add((host, BUILT_TRANSFERS))
-        if self._handled or self._effects or self._is_rollback:
+        if self._handled or self._effects or self._is_rollback or CONTROLLER in comparable_machines:
             for step, _call, resource in observations_of(self._plan.hosts[host], no_refresh=self._no_refresh):
                 machine = step.scope or host
                 effects = effects_by_machine.get(machine)
                 scope = resource.endpoint or self._machine_id(machine)
                 # A bad release may have left a service in a crash loop, so that each reading finds another state.
                 may_crash = self._is_rollback and resource.id.kind == "service"
-                if may_crash or (scope, resource.id) in self._handled or (effects and effects.may_affect(resource)):
+                is_made_here = machine == CONTROLLER and _is_written_by_apply(resource.id.file)  # as by a lookup
+                if (
+                    is_made_here
+                    or may_crash
+                    or (scope, resource.id) in self._handled
+                    or (effects and effects.may_affect(resource))
+                ):
                     left_out.add((machine, resource.id))
         return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out), self._has_begun)
 
@@ -207,6 +215,11 @@ class FirstCheck:
                 self._effects[machine_id].add(Effect(task=task.label, resources=changed, marks=marks))
                 self._handled.update((machine_id, resource.id) for resource in step.resources)
             self._handled.update((resource.endpoint, resource.id) for resource in managed if resource.endpoint)
+
+
+def _is_written_by_apply(path: str) -> bool:
+    replay = inputs.view()
+    return isinstance(replay, Replay) and path.startswith("/") and replay.planned_content(path) is not None
 
 
 def _is_probed(step: Step) -> bool:

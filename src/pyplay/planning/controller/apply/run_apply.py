@@ -9,10 +9,13 @@ from contextlib import nullcontext
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.inputs import view
 from pyplay.ledger.errors import LedgerError
 from pyplay.plan.model.approvals import Approvals
 from pyplay.plan.render.secret_diffs import note_secret_files
+from pyplay.plan.snapshot.replay import Replay
 from pyplay.planning.controller.apply import features
 from pyplay.planning.controller.apply.apply_observer import ApplyObserver
 from pyplay.planning.controller.apply.baselines import take_baselines
@@ -112,6 +115,7 @@ def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[Ap
     """Connect the ledger's recorder and the `FEATURES` to `apply`, and return the features after they have begun."""
     removals = RollbackRemovals if isinstance(apply.source, Returning) else Removals
     attached = [(removals if feature is Removals else feature)(apply, recording) for feature in FEATURES]
+    apply.observer.changed_variables.awaited_sources = recording.awaited_sources
     recorder = recording.recorder
     recorder.result_listeners = [feature.result_received for feature in attached]
     # After a crash, an open intent also stands for its task's handlers. So those must be saved before it is closed.
@@ -157,8 +161,10 @@ def _run_playbooks(apply: ApplyProgress, options: ApplyOptions, recording: Recor
     project = apply.project
     ledger_view = recording and recording.recorder.ledger_view
     baselines = take_baselines(project)
+    if isinstance(replay := view(), Replay) and replay.own_writes is not None:
+        options = replace(options, task_log=replay.own_writes.log)
     mode = ApplyMode(apply.plan, options, project.loader.tasks.values(), ledger_view, baselines)
-    if baselines:  # the controller makes lookups, too, as for a play's `hosts`
+    if baselines or options.task_log:  # the controller makes lookups, too, as for a play's `hosts`
         project.environment.reader = mode.read
     try:
         return apply.guard.run_playbooks(

@@ -81,6 +81,8 @@ class ApplyRecording(Recording):
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.last_changes = changes
         self.fingerprint = fingerprint  # that of a saved plan
+        awaited = lost_sources(project, ledger, stack, basis, generated=True)
+        self.awaited_sources = [error.origin.path for error in awaited if error.origin]
 
     def expect_machines(self, basis: Basis) -> None:
         """Record the machines that answered the plan, so that the apply's intents can be tied to them.

@@ -13,6 +13,7 @@ It also makes the steps of what the controller evaluates itself, such as a `meta
 from __future__ import annotations
 
 from collections import defaultdict
+from pathlib import PurePath
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
@@ -22,9 +23,10 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
-from pyplay.plan.model.forecast import REGROUPS, Effect
+from pyplay.plan.model.forecast import REGROUPS, Effect, first_cause
 from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Outlook, Step, Verdict
 from pyplay.planning.controller.predict.planned_rollouts import PlannedRollouts
+from pyplay.planning.worker.predict.controller_files import ControllerFiles
 from pyplay.recording.worker.attachments import steps_of
 from pyplay.run.resume.journal import names_set_by
 from pyplay.scheduler.context import Observer
@@ -121,13 +123,22 @@ class Planner(Observer):
         unknown = find_causing_unknown(error)
         if unknown is not None:
             uncertainty = Uncertainty(unknown.reason, unknown.decided_by)
-        elif self._local_action and error.diagnostics[0].code == "missing-file":
-            uncertainty = Uncertainty(f"the effect of '{self._local_action}'; currently: {error}")
+        elif maker := self._maker_of(task, error.diagnostics[0].code):
+            uncertainty = Uncertainty(f"the effect of '{maker}'; currently: {error}")
         else:
             uncertainty = self._uncertainties.at(host, iterator.state(host))
         if uncertainty is not None:
             self._defer(iterator, task, host, uncertainty)
         return uncertainty is not None
+
+    def _maker_of(self, task: Task, code: str) -> str:
+        """Return an earlier task that may provide what `task` lacks, according to the `code` of its error, or ""."""
+        if code != "missing-role":
+            return self._local_action if code == "missing-file" else ""
+        self._journal.refresh()
+        names = {"roles", str(task.args.get("name"))}
+        listed = ControllerFiles(self._journal).listed_paths.items()
+        return self._local_action or first_cause(writer for path, writer in listed if PurePath(path).name in names)
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
@@ -240,7 +251,7 @@ class Planner(Observer):
         for step in steps:
             titled = _with_titles(step, self._titles[host]) if host in self._titles else step
             self._builder.add(host, titled, is_used=bool(task.register))
-            if step.verdict is Verdict.ACTION and (step.scope or host) == CONTROLLER:
+            if (step.verdict is Verdict.ACTION or step.may_write) and (step.scope or host) == CONTROLLER:
                 self._local_action = self._local_action or step.name
         new_variables = result.store.get("set_facts", {}).get(host, {})
         for name, value in new_variables.items():

@@ -103,7 +103,8 @@ class AppliedTask(TaskHooks):
             return self._checks.watch.added_to(result, self._ledger_view)
 
     def _watching_sources(self) -> AbstractContextManager[None]:
-        return self._checks.exemption.watching_sources(strict=self._checks.options.strict)
+        options = self._checks.options
+        return self._checks.exemption.watching_sources(strict=options.strict, writes_here=bool(options.task_log))
 
     # -- 1. before it runs ---------------------------------------------------------------------------------------
 

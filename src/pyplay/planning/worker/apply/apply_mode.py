@@ -76,7 +76,9 @@ class ApplyMode(RunMode):
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of `call`, which is a lookup, filter or test."""
-        return read_in_apply(call, compute, self._baselines, strict=self._options.strict)
+        return read_in_apply(
+            call, compute, self._baselines, strict=self._options.strict, task_log=self._options.task_log
+        )
 
     def begin(self, work: Round) -> None:
         """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""

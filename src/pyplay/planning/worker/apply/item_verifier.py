@@ -17,6 +17,7 @@ from __future__ import annotations
 import asyncio
 import posixpath
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.blocking import refuse_ahead
@@ -42,6 +43,7 @@ from pyplay.planning.worker.apply.applied_calls import AppliedCalls
 from pyplay.planning.worker.apply.changed_reads import differing_paths
 from pyplay.planning.worker.apply.deviations import difference_line
 from pyplay.planning.worker.apply.device_commands import DeviceCheck
+from pyplay.planning.worker.apply.local_writes import logged_action
 from pyplay.planning.worker.apply.observations import is_removed_by_force
 from pyplay.planning.worker.apply.rereads import Reread, reads_clock, reread_of
 from pyplay.planning.worker.apply.task_checks import TaskChecks, contradiction
@@ -99,6 +101,7 @@ class AppliedItem:
             around_attempts=(self._compare_result,),
             action_options=self._recorder.note_options,
             around_action=(
+                partial(logged_action, self._apply_options.task_log, self._recorder),
                 self._mark_owed,
                 self._mark_replaced_as_changed if self._rules else self._note_effect,
                 self._act,

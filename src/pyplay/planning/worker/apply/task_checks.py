@@ -46,6 +46,7 @@ class ApplyOptions:
         planned_at: When the plan was made, in seconds since the epoch.
         is_saved: The plan comes from a file, so its machines may have been rebuilt since it was made.
         is_rollback: The plan is that of a rollback, so its hosts may have services that keep crashing.
+        task_log: The log of the tasks that may write on the controller, if the plan has any. See `own_writes`.
     """
 
     strict: bool = False
@@ -55,6 +56,7 @@ class ApplyOptions:
     planned_at: float = 0
     is_saved: bool = False
     is_rollback: bool = False
+    task_log: str = ""
 
 
 CAUSED_BY_PLAYBOOK = "the playbook itself caused this difference, but --strict allows only planned changes"
@@ -124,7 +126,7 @@ class TaskChecks:
 
         Under `strict`, a lookup may have a new result only if the plan has all that the task does with it.
         """
-        lines = self.lost_reads.objections(is_compared=is_compared)
+        lines = self.lost_reads.objections(is_compared=is_compared) + self.exemption.disputes()
         if self.options.strict and not (is_compared and is_verified) and not self.exemption.granted:
             lines += [self.exemption.new_result, CAUSED_BY_PLAYBOOK] if self.exemption.new_result else []
         return lines

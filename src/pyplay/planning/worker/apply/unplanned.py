@@ -21,6 +21,7 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from contextvars import ContextVar
+from functools import partial
 from itertools import chain, dropwhile
 from typing import TYPE_CHECKING, Any
 
@@ -36,6 +37,8 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.read_hook import Call, read_plainly
 from pyplay.language.variables.read_watch import watched
 from pyplay.plan.snapshot.observations import current_result, tells_time, was_rewritten
+from pyplay.plan.snapshot.replay import disputed_lines
+from pyplay.planning.worker.apply.local_writes import logged_lookup
 from pyplay.recording.worker.attachments import steps_of
 from pyplay.scheduler.state import Frame, HostState, Phase
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
@@ -157,9 +160,9 @@ class UnplannedTasks:
         if _ran_unchecked(result):
             self.allow(result.host, handlers)
 
-    def allow(self, host: str, handlers: Sequence[Task]) -> None:
-        """Let `handlers` run unchecked on `host`."""
-        self._prefixes.setdefault(host, set()).update(_prefix(handler.address) for handler in handlers)
+    def allow(self, host: str, tasks: Sequence[Task]) -> None:
+        """Let `tasks`, and those that they include, run unchecked on `host`."""
+        self._prefixes.setdefault(host, set()).update(_prefix(task.address) for task in tasks)
 
 
 def _prefix(address: str) -> str:
@@ -218,8 +221,12 @@ def _variables_of_skipped(task: Task) -> Iterator[str]:
         yield ANY_VARIABLE
 
 
-def read_in_apply(call: Call, compute: Callable[[], Any], baselines: Mapping[str, str], *, strict: bool) -> Any:
+def read_in_apply(
+    call: Call, compute: Callable[[], Any], baselines: Mapping[str, str], *, strict: bool, task_log: str
+) -> Any:
     """Return the result of a lookup, filter or test, and tell the current task if the plan has had another."""
+    if task_log and call.effects.acts and call.effects.may_read_files:  # as `password` and `pipe`, it may write one
+        compute = partial(logged_lookup, task_log, call, compute)
     if strict and tells_time(call.question):  # no later time has been reviewed
         return read_plainly(call, compute)
     result, is_new = current_result(call, compute, baselines)
@@ -242,6 +249,8 @@ class PlanExemption:
         self._variables = variables
         self._own_scope: Scope | None = None  # a read in any other scope is taken to go through `hostvars`
         self.new_result = ""
+        self._unchecked_paths: set[str] = set()  # those that were read since `disputes` was called
+        self._disputes: list[str] = []
         self.granted = unplanned or ANY_VARIABLE in variables
 
     def watching(self, base: Templar) -> Templar:
@@ -252,18 +261,26 @@ class PlanExemption:
         return watched(base, self._note_read)
 
     @contextmanager
-    def watching_sources(self, *, strict: bool) -> Generator[None]:
+    def watching_sources(self, *, strict: bool, writes_here: bool) -> Generator[None]:
         """Notice if the block finds other files or results than the plan has assumed."""
         before = _WATCHING.get()
         _WATCHING.set(self)
         try:
-            with inputs.watching_paths(None if strict else self._note_path):
+            with inputs.watching_paths(partial(self._note_path, strict=strict) if writes_here else None):
                 yield
         finally:
             _WATCHING.set(before)
 
-    def _note_path(self, path: str) -> None:
-        self.granted = self.granted or was_rewritten(path)
+    def _note_path(self, path: str, *, strict: bool) -> None:
+        self._unchecked_paths.add(path)
+        self.granted = self.granted or (not strict and was_rewritten(path))
+
+    def disputes(self) -> list[str]:
+        """Return the lines that stop the host, if the task has read a file whose change has no known author."""
+        paths, self._unchecked_paths = self._unchecked_paths, set()
+        if paths and not self._disputes:
+            self._disputes = disputed_lines(paths)
+        return self._disputes
 
     def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
         is_other_scope = scope is not self._own_scope
