@@ -16,13 +16,13 @@ SLOW = {"shell": WAIT, "delegate_to": "localhost"}
 STORE = {"copy": {"dest": TOP + "stored", "content": "{{ word }}"}}
 SEND = {"copy": {"src": "dist/app", "dest": TOP + "stored"}}
 STORING = '- copy: {dest: "{{ playbook_dir }}/stored", content: WORD}'
-HOSTS = "web1 ansible_connection=local"
+HOSTS = "[web]\nweb1 ansible_connection=local"
 
 # For each kind of project file: its path, its text, and the tasks that bring its WORD to `stored`.
 KINDS = {
     "vars_files": ("settings.yml", "word: WORD", [STORE]),
     "include_vars": ("vars/more.yml", "word: WORD", [{"include_vars": "more.yml"}, STORE]),
-    "group_vars": ("group_vars/all/main.yml", "word: WORD", [STORE]),
+    "group_vars": ("group_vars/web/main.yml", "word: WORD", [STORE]),
     "host_vars": ("host_vars/web1.yml", "word: WORD", [STORE]),
     "template": ("templates/a.j2", "WORD", [{"template": {"src": "a.j2", "dest": TOP + "stored"}}]),
     "copy": ("dist/app", "WORD", [SEND | {"ignore_errors": True}]),
@@ -83,9 +83,11 @@ def test_an_edit_at_another_time_has_no_effect(pyplay, kind):
 def test_a_file_that_a_command_names_is_read_again(pyplay, kind):
     path, text, tasks = KINDS[kind]
     files = {path: text.replace("WORD", "old"), "wanted": text.replace("WORD", "new")}
-    reload = [{"meta": "refresh_inventory"}] if kind in ("group_vars", "host_vars") else []  # as in a regular run
-    write(pyplay, [{"command": f"cp wanted {path}", "delegate_to": "localhost"}, *reload, *tasks], files)
-    assert outcome(pyplay, done := pyplay(*APPLY)) == (0, "new"), done
+    write(pyplay, tasks, files)
+    copy = {"hosts": "other", "gather_facts": False, "tasks": [{"command": f"cp wanted {path}"}]}
+    (play,) = json.loads((pyplay.root / "site.yml").read_text())
+    pyplay.write({"site.yml": json.dumps([copy, play | {"hosts": "web1"}]), "more": "other ansible_connection=local"})
+    assert outcome(pyplay, done := pyplay(*APPLY, "-i", "more")) == (0, "new"), done
 
 
 def test_an_edit_of_a_file_that_the_host_does_not_use_stops_nothing(pyplay):

@@ -49,7 +49,7 @@ class ChangedVariables:
         self._may_have_written = False  # whether a task has acted on the controller
         self._is_due = False  # whether the files must be looked at again
         self._before_refresh: dict[str, Any] | None = None
-        self._refreshes_left = sum(map(refreshes_inventory, project.loader.tasks.values()))
+        self._refreshes = 0
         self.awaited_sources: Sequence[str] = ()
         view = inputs.view()
         self._replay = view if isinstance(view, Replay) and view.own_writes else None
@@ -73,7 +73,7 @@ class ChangedVariables:
         """Note that the inventory is about to be read again, after a task that may have changed it."""
         self.update()
         self._before_refresh = self._hosts()
-        self._refreshes_left -= 1
+        self._refreshes += 1
         self.loading_began(self._before_refresh)
 
     def loading_began(self, hosts: Iterable[str], *includes: Task) -> None:
@@ -112,7 +112,7 @@ class ChangedVariables:
                     self._unplanned.stop_checking(host)
             if now != before:
                 self._unplanned.add_variables(now, ("groups", "hostvars"))
-            if not self._refreshes_left:
+            if self._refreshes >= sum(map(refreshes_inventory, self._project.loader.tasks.values())):
                 unread = (each for each in self.awaited_sources if not self._project.inventory.parsed.get(each))
                 self._stop(now, [f"the playbook has not generated the inventory source {each}" for each in unread])
         if (replay := self._replay) is None:

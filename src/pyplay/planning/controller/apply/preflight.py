@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.plan.model.steps import Plan, Step
     from pyplay.planning.worker.apply.task_checks import ApplyOptions
     from pyplay.scheduler.context import RunContext
@@ -168,7 +168,7 @@ class FirstCheck:
                 scope = resource.endpoint or self._machine_id(machine)
                 # A bad release may have left a service in a crash loop, so that each reading finds another state.
                 may_crash = self._is_rollback and resource.id.kind == "service"
-                is_made_here = machine == CONTROLLER and _is_written_by_apply(resource.id.file)  # as by a lookup
+                is_made_here = machine == CONTROLLER and _is_made_by_apply(resource)
                 if (
                     is_made_here
                     or may_crash
@@ -217,9 +217,11 @@ class FirstCheck:
             self._handled.update((resource.endpoint, resource.id) for resource in managed if resource.endpoint)
 
 
-def _is_written_by_apply(path: str) -> bool:
-    replay = inputs.view()
-    return isinstance(replay, Replay) and path.startswith("/") and replay.planned_content(path) is not None
+def _is_made_by_apply(resource: Resource) -> bool:
+    """Whether the controller lacked `resource` in the plan, and the apply has written its file, as a lookup may."""
+    replay, path = inputs.view(), resource.id.file
+    was_missing = resource.before is None and path.startswith("/")
+    return was_missing and isinstance(replay, Replay) and replay.planned_content(path) is not None
 
 
 def _is_probed(step: Step) -> bool:
