@@ -219,6 +219,18 @@ def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize(("command", "code"), [("cp next page.j2", 0), ("sh build.sh", 6)])
+def test_an_apply_reads_a_template_again_only_if_its_command_names_it(run, command, code):
+    template = {"template": {"src": "page.j2", "dest": "{{ playbook_dir }}/page"}}
+    tasks = [{"command": command, "delegate_to": "localhost"}, template]
+    run.write({"site.yml": str([{"hosts": "demo1", "gather_facts": False, "tasks": tasks}])})
+    run.write({"page.j2": "old", "next": "new", "build.sh": "cp next page.j2"})
+    applied = run("apply", "site.yml", "--auto-approve")
+    assert applied.code == code, applied.out + applied.err
+    assert [path.read_text() for path in run.root.glob("page")] == ([] if code else ["new"])
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL, signal.SIGTERM])
 @pytest.mark.needs("ps")
 def test_hosts_are_let_go_when_the_controller_is_stopped(run, number):

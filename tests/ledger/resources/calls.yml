@@ -77,7 +77,7 @@ line by pattern:
   setup: echo a=1 >f; ln -s f link
   lineinfile: {path: $D/f, regexp: ^a=, line: a=2}
   expect: ["update part $D/f#regexp:^a="]
-  race: echo b=1 >>f
+  race: echo a=5 >>f
   synonyms: [{line: a=3}, {path: $D/link}]
 line in a new file:
   lineinfile: {path: "$D/d/f#1", line: a, create: true, mode: "0600"}
@@ -91,7 +91,7 @@ block:
   setup: echo a >f
   blockinfile: {path: $D/f, block: b, marker: "; {mark}"}
   expect: ["create part $D/f#block:; BEGIN ... ; END"]
-  race: echo c >f
+  race: printf '; BEGIN\nc\n; END\n' >f
   synonyms: [{marker: "{mark}", marker_begin: ; BEGIN, marker_end: ; END}]
 replace:
   setup: echo a >f

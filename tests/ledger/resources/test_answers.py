@@ -59,7 +59,7 @@ def test_a_report_that_cannot_be_true_fails_the_call(machine: Machine) -> None:
 @pytest.mark.parametrize("case", [{"setup": "mkdir -m 755 d"}])
 def test_a_host_that_finds_the_approved_resources_sends_a_short_answer(machine: Machine) -> None:
     async def go() -> None:
-        args = {"path": f"{machine.directory}/d", "state": "directory"}
+        args = {"path": f"{machine.directory}/d", "state": "directory", "mode": "0755"}
         async with machine.connect() as caller:
             planned = await caller.run("file", args)
             for brief in (False, True):

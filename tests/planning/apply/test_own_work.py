@@ -3,6 +3,10 @@
 import json
 
 import pytest
+from plan_steps import resource, step
+
+from pyplay.plan.model.approvals import Approvals
+from pyplay.plan.model.steps import HostPlan, Plan
 
 pytestmark = pytest.mark.long
 READ = {"register": "r", "changed_when": False, "check_mode": False}
@@ -27,3 +31,18 @@ def test_a_date_need_not_change_within_a_second(pyplay):
     pyplay.environ["TZ"] = "BBB-12"  # a day later
     applied = pyplay("apply", "saved")
     assert (applied.code, "not shown as a change" in applied.out) == (0, True), applied
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("part /home/a/.bashrc#line:1", True),
+        ("path /home/a/.ssh/environment", True),
+        ("path /opt/tools/env.sh", True),
+        ("path /etc/environment", True),
+        ("path /srv/index.html", False),
+    ],
+)
+def test_which_files_may_change_the_facts_that_are_gathered_later(name, expected):
+    steps = step(resource(None, {}, name)), step(verdict="read")
+    assert Approvals(Plan(hosts={"h": HostPlan(steps=steps)})).follows_own_work("h", steps[1]) is expected
