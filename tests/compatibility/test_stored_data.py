@@ -121,13 +121,13 @@ def test_a_rollback_returns_to_a_stored_revision(release, tmp_path) -> None:
     before = data.read("host/app/app.conf")
     data.run("site", "apply", "site.yml", "-e", "port=81", "--auto-approve")
     assert data.read("host/app/app.conf") != before
-    data.run("site", "rollback", "--auto-approve")
+    assert "the task 'Initialise'" in data.run("site", "rollback", "--auto-approve", code=2)  # a new command
     assert data.read("host/app/app.conf") == before
 
 
 def test_a_saved_plan_is_shown(data) -> None:
     assert json.loads(data.run("site", "show", "change.plan", "--json")) == json.loads(data.read("site/change.json"))
-    text = data.run("site", "show", "change.plan")
+    text = data.run("site", "show", "change.plan", "--diff")
     assert ("+port=81" in text, "app/notes" in text, "open-sesame" in text) == (True, True, False)
 
 
