@@ -21,7 +21,7 @@ def adds_readers(new: "dict[str, str]", old: "dict[str, str]") -> bool:
     return bool(new_mode & stat.S_IROTH or has_new_group or new["owner"] not in (old["owner"], "root"))
 
 
-def content_of(path: str, data: object = None) -> str:
+def content_of(path: str, data: "bytes | None" = None) -> str:
     """Return what identifies the content of a file: its digest, or the size and time of a large or unreadable one.
 
     `data` is the content, if the caller has it.
@@ -33,7 +33,7 @@ def content_of(path: str, data: object = None) -> str:
     return "%d:%d" % (status.st_size, status.st_mtime_ns) if data is None else files.digest_of(data)
 
 
-def as_found(path: str, data: object = None) -> "dict[str, str]":
+def as_found(path: str, data: "bytes | None" = None) -> "dict[str, str]":
     """Return the undo data `found` for the regular file `path`, which is about to change."""
     status = os.stat(path)
     access = files.user_name(status.st_uid), files.group_name(status.st_gid), modes.format_mode(status.st_mode)

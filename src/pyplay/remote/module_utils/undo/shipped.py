@@ -81,8 +81,8 @@ def _packages_by_path(module: Module) -> dict:
         query = ["rpm", "--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\\n]"]
         rows += os.fsencode(module.run_command(query)[1]).splitlines()
     packages = {path.strip(): package for package, _, path in (row.partition(b" ") for row in rows)}
-    for listing in glob.glob(b"/var/lib/dpkg/info/*.list"):
-        package = os.path.splitext(os.path.basename(listing))[0]
+    for listing in glob.glob("/var/lib/dpkg/info/*.list"):
+        package = os.fsencode(os.path.splitext(os.path.basename(listing))[0])
         packages.update(dict.fromkeys(files.read_bytes(listing).splitlines(), package))
     return packages
 
