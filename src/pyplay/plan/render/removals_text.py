@@ -165,7 +165,7 @@ def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -
     if any(has_advice for _, has_advice in by_owner):
         yield f"You can add --prune-existing to `pyplay {command}` now or later. -v lists each resource."
     if not all(has_advice for _, has_advice in by_owner):
-        yield "For anything that the system may need, --prune-existing takes only the key from `pyplay ledger list`."
+        yield "A package, or anything else that the system may need, is removed only by its key."
 
 
 def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:

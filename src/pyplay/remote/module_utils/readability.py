@@ -1,4 +1,4 @@
-"""Tell whether every user can read a file, which decides whether a plan shows its text.
+"""Tell who can read a file. That decides whether a plan shows its text, and whether a removal restores its mode.
 
 What keeps users from a file is its *barrier*: the file's own mode, or the nearest directory that they cannot enter.
 """
@@ -12,6 +12,7 @@ BARRIERS = "_barriers"
 """The result key with the barrier of each file that a call writes."""
 
 OWN_MODE = "mode"
+ACCESS = ("owner", "group", "mode")
 
 
 def _directory_barriers(path: str) -> list:
@@ -34,6 +35,16 @@ def keeps_readable(new_mode: object, mode: int = 0o644) -> bool:
         return bool((mode if new_mode is None else modes.parse_mode(new_mode, mode, False)) & stat.S_IROTH)
     except modes.ModeError:
         return False
+
+
+def adds_readers(new: "dict[str, str]", old: "dict[str, str]") -> bool:
+    """Whether the owner, group and mode in `new` let somebody read a file whom those in `old` do not."""
+    new_mode, old_mode = int(new["mode"], 8), int(old["mode"], 8)
+    if old_mode & stat.S_IROTH:
+        return False
+    had_group = new["group"] == old["group"] and old_mode & stat.S_IRGRP
+    has_new_group = new_mode & stat.S_IRGRP and not had_group
+    return bool(new_mode & stat.S_IROTH or has_new_group or new["owner"] not in (old["owner"], "root"))
 
 
 def barrier_of(path: str, new_mode: object = None) -> str:

@@ -14,7 +14,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import moves_since
-from pyplay.remote.module_utils.undo.ownership import ACCESS, adds_readers
+from pyplay.remote.module_utils.readability import ACCESS, adds_readers
 from pyplay.removal.undo.undoing import RunUndo, changes_among
 
 if TYPE_CHECKING:

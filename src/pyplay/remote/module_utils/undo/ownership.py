@@ -8,17 +8,6 @@ from pyplay.remote.module_utils import files, modes
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES
 
 SET_ID = 0o6000
-ACCESS = ("owner", "group", "mode")
-
-
-def adds_readers(new: "dict[str, str]", old: "dict[str, str]") -> bool:
-    """Whether the owner, group and mode in `new` let somebody read a file whom those in `old` do not."""
-    new_mode, old_mode = int(new["mode"], 8), int(old["mode"], 8)
-    if old_mode & stat.S_IROTH:
-        return False
-    had_group = new["group"] == old["group"] and old_mode & stat.S_IRGRP
-    has_new_group = new_mode & stat.S_IRGRP and not had_group
-    return bool(new_mode & stat.S_IROTH or has_new_group or new["owner"] not in (old["owner"], "root"))
 
 
 def content_of(path: str, data: "bytes | None" = None) -> str:

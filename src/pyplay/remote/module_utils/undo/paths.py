@@ -7,6 +7,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import accounts, file_attributes, files, labels, modes, replacing, temporaries
+from pyplay.remote.module_utils.readability import ACCESS, adds_readers
 from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import ownership, shipped, units
@@ -50,8 +51,8 @@ def _would_dangle(path: str, former: dict) -> bool:
 def _restore_all(target: OpenPath, item: dict) -> str:
     former, lost = _within_reach(item["former"], item["applied"] or {})
     if _would_expose(target, item, former):
-        former = {**former, **{name: item["applied"].get(name) for name in ownership.ACCESS}}
-        access = " ".join("%s=%s" % (name, item["former"].get(name)) for name in ownership.ACCESS)
+        former = {**former, **{name: item["applied"].get(name) for name in ACCESS}}
+        access = " ".join("%s=%s" % (name, item["former"].get(name)) for name in ACCESS)
         lost.append("%s would let more users read content that may be newer" % access)
     label = ":".join(labels.read_context(target.handle.name) or ()) if target.handle else ""
     outcome = _restore(target, dict(item, former=former))
@@ -77,13 +78,13 @@ def _would_expose(target: OpenPath, item: dict, former: dict) -> bool:
         return False
     now, found, saved = _observe(target), item.get("found"), item["kept"].get("content")
     changes = _changed_access(item["applied"], former)
-    if not ownership.adds_readers({**now, **changes}, now):
+    if not adds_readers({**now, **changes}, now):
         return False
     if not found:
         return not saved
     text = unpack(saved) if saved else target.context.texts.get(target.path)
     has_same_content = ownership.content_of(target.handle.name, text) == found.get("content")
-    return not has_same_content or ownership.adds_readers({**found, **changes}, found)
+    return not has_same_content or adds_readers({**found, **changes}, found)
 
 
 def _within_reach(former: dict, applied: dict) -> tuple:
@@ -228,12 +229,12 @@ def _with_later_attributes(target: OpenPath, applied: dict, former: dict) -> dic
     now = _observe(target)
     if not now["type"] == former["type"] == "file":
         return former
-    later = {name: now[name] for name in ownership.ACCESS if applied.get(name) not in (None, now[name])}
+    later = {name: now[name] for name in ACCESS if applied.get(name) not in (None, now[name])}
     return {**former, **later, **_attributes_to_restore(now, dict(now, **applied), former)}
 
 
 def _write(target, former, data, kept):
-    wanted = file_attributes.WantedAttributes(*map(former.get, ownership.ACCESS))
+    wanted = file_attributes.WantedAttributes(*map(former.get, ACCESS))
     if target.file_stat is not None:
         target.check_unchanged()
         if stat.S_ISDIR(target.file_stat.st_mode):
@@ -257,7 +258,7 @@ def _write(target, former, data, kept):
 
 
 def _changed_access(applied: dict, former: dict) -> dict:
-    return {name: former[name] for name in ownership.ACCESS if former.get(name) not in (None, applied.get(name))}
+    return {name: former[name] for name in ACCESS if former.get(name) not in (None, applied.get(name))}
 
 
 def _attributes_to_restore(now: dict, applied: dict, former: dict) -> dict:
