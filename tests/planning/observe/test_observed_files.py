@@ -260,13 +260,16 @@ def test_drift_hides_a_new_file_in_a_directory_that_has_a_secret_name(pyplay, et
     assert "unmanaged (secret): created" in run(pyplay, "drift")
 
 
-def test_a_token_in_a_name_stays_masked_for_later_tasks_and_a_plain_word_does_not(pyplay, etc):
+def test_a_name_stays_masked_for_later_tasks_and_applies_but_its_plain_words_do_not(pyplay, etc):
     make = shell(
         "Make", "touch {{ token }} {{ site }}.pem", no_log=True, vars={"token": "Zk4qT9vLw2", "site": "shopping"}
     )
-    write_play(pyplay, etc, make, shell("Protect", "chmod 600 Z* s*", changed_when=False))
-    out = run(pyplay, *APPLY) + run(pyplay, "undo", "last", "--check", code=2) + run(pyplay, "runs", "show", "--json")
-    assert ("Zk4qT9" in out, "shopping.pem" in out) == (False, True)
+    later = shell("Extend", "for file in Z* s*.pem; do echo x >>$file; done; touch shopping.conf")
+    for tasks in (make, later), (later,):
+        write_play(pyplay, etc, *tasks)
+        out = run(pyplay, *APPLY) + run(pyplay, "undo", "last", "--check", code=2)
+        out += run(pyplay, "runs", "show", "--json") + run(pyplay, "destroy", "site.yml", "--check")
+        assert ("Zk4qT9" in out, "shopping.pem" in out, "shopping.conf" in out) == (False, False, True), out
 
 
 def test_a_later_diff_hides_what_a_secret_task_has_written_and_the_ledger_encrypts_it(pyplay, etc):

@@ -85,6 +85,7 @@ class LedgerView:
         self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address
         self._saved_texts: set[str] = set()  # the digests of the file texts that this worker has passed on
         self._user_directories: dict[str, dict[str, str]] = {}  # by scope
+        self._hidden_paths: dict[str, set[str]] = {}  # by machine
 
     # -- what a worker looks up ----------------------------------------------------------------------------------
 
@@ -138,6 +139,13 @@ class LedgerView:
         return (
             left_homes([*entries_in(self.reads.view_for(scope), scope)]) | ObservedFiles(self.ledger, scope).left_homes
         )
+
+    def hidden_paths(self, machine: str) -> set[str]:
+        """Return the observed files of `machine` whose names hold a secret. The caller adds those of this run."""
+        if machine not in self._hidden_paths:
+            files = ObservedFiles(self.ledger, machine).files.values()
+            self._hidden_paths[machine] = {file.path for file in files if file.is_hidden}
+        return self._hidden_paths[machine]
 
     def planned_binding(self, machine: str) -> str:
         """Return the binding for a planned call that the apply does not repeat.

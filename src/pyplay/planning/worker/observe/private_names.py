@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from itertools import filterfalse
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from pyplay.language.templating.secrecy.hidden import is_common
@@ -16,6 +17,7 @@ from pyplay.remote.module_utils.no_log import MASK, texts_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
+    from collections.abc import Set as AbstractSet
 
     from pyplay.language.templating.secrets import SecretTexts
 
@@ -40,11 +42,22 @@ def name_mask(written: object, sent: object, directories: Sequence[str], secrets
         return MASK if found or word[0] in values else word[0]
 
     def mask(path: str) -> str:
-        start = max((len(directory) for directory in directories if path.startswith(directory)), default=0)
+        start = _start_of_names(path, directories)
         names = path[start:].split("/")
         return path[:start] + "/".join(name if is_common(name) else _WORD.sub(mask_word, name) for name in names)
 
     return mask
+
+
+def without_hidden(path: str, hidden: AbstractSet[str], directories: Sequence[str]) -> str:
+    """Return `path`. If it is at or below one of the `hidden` paths, only its watched directory is shown."""
+    if not hidden or hidden.isdisjoint((path, *map(str, PurePosixPath(path).parents))):
+        return path
+    return f"{path[: _start_of_names(path, directories)].rstrip('/')}/{MASK}"
+
+
+def _start_of_names(path: str, directories: Sequence[str]) -> int:
+    return max((len(directory) for directory in directories if path.startswith(directory)), default=0)
 
 
 def _words(value: object) -> set[str]:

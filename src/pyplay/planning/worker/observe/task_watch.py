@@ -33,7 +33,7 @@ from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.ledger.resources.kept import without_text
 from pyplay.plan.render.access_lines import controls_access
 from pyplay.planning.worker.observe.overlaps import Overlaps, may_meet_other_hosts
-from pyplay.planning.worker.observe.private_names import name_mask
+from pyplay.planning.worker.observe.private_names import name_mask, without_hidden
 from pyplay.recording.worker.attachments import Attachments, LedgerNotes
 from pyplay.recording.worker.claim_metadata import naming_fields
 from pyplay.recording.worker.claiming import Claimant, machine_behind
@@ -162,10 +162,15 @@ class TaskWatch:
             or secrets.occur_in(inputs)
             or holds_secret(inputs, secrets)
         )
+        directories = watch.request["directories"]
         if item.outcome.private:
             written = [item.task.args, item.task.environment]
-            mask = name_mask(written, [call.args, remote.environment], watch.request["directories"], secrets)
+            mask = name_mask(written, [call.args, remote.environment], directories, secrets)
             files = [file._replace(shown_path=mask(file.shown_path)) for file in files]
+        if recorder.ledger_view is not None:  # a name stays secret, whichever task changes the file later
+            hidden = recorder.ledger_view.hidden_paths(claimant.machine)
+            hidden.update(file.resource.id.identity for file in files if MASK in file.shown_path)
+            files = [file._replace(shown_path=without_hidden(file.shown_path, hidden, directories)) for file in files]
         if has_overlapped or may_meet_other_hosts(item, claimant.machine):
             others = (file for file in files if file.resource.id.identity != only_file)
             self._unattributed |= {(item.target, file.shown_path): None for file in others}
