@@ -5,7 +5,7 @@ import os
 import pytest
 from prunes import apply, write
 
-from pyplay.remote.module_utils.undo.ownership import adds_readers
+from pyplay.remote.module_utils.readability import adds_readers
 
 FILE = "{{ playbook_dir }}/t/app.conf"
 PUBLIC, SECRET = "port=80\npassword=none\n", "port=80\npassword=Xq81mZp4\n"
