@@ -6,12 +6,14 @@ import json
 import subprocess
 import sys
 from contextlib import asynccontextmanager
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from hosts import PYTHONS, builder, drive, local_options, write_module
 from standins import SHEBANG
 
+import pyplay.remote
 from pyplay.remote.bootstrap import BOOTSTRAP
 from pyplay.remote.sources import Sources
 from pyplay.transport.connection.local import LocalConnection
@@ -20,10 +22,10 @@ from pyplay.transport.shipping.interpreter import parse_hello
 from pyplay.transport.shipping.payload import runner_payload
 from pyplay.transport.shipping.prepared import BYTECODE, compile_pyc
 from pyplay.transport.shipping.result import parse_result
+from pyplay.transport.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator
-    from pathlib import Path
 
 THEIRS = """
 import sys
@@ -199,3 +201,12 @@ def test_a_package_can_be_imported_by_the_name_of_its_file(tmp_path):
             return parse_result(await client.call(module, {}))
 
     assert drive(go())["answer"] == 42
+
+
+@pytest.mark.long
+@pytest.mark.equipped
+def test_the_oldest_python_compiles_all_code_for_hosts() -> None:
+    sources = [*Path(pyplay.remote.__file__).parent.rglob("*.py"), *builtin_directory().rglob("*.py")]
+    code = "import sys\nfor path in sys.argv[1:]: compile(open(path, 'rb').read(), path, 'exec')"
+    done = subprocess.run([PYTHONS[0], "-c", code, *sources], capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, "")

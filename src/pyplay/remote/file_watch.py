@@ -295,7 +295,7 @@ def _public_text(entry: "Entry | None", max_size: int, private: set) -> "str | N
 class Watch:
     """The watch of one call. It begins when it is created."""
 
-    latest: tuple = None, None  # the state of the roots at the Runner's last scan for a watch, and that scan
+    latest: tuple = (None, None)  # the state of the roots at the Runner's last scan for a watch, and that scan
     waiting: dict = {}  # noqa: RUF012  # the watches that a later call ends, by their `begins`
 
     def __init__(self, request: dict) -> None:
