@@ -103,6 +103,17 @@ def test_a_stopped_host_runs_its_always_tasks_with_the_reviewed_values(pyplay):
     assert outcome(pyplay, done := apply_while_editing(pyplay, {"settings.yml": "word: new"})) == (6, "old"), done
 
 
+@pytest.mark.parametrize("source", ["dist/app", "dist/"])
+def test_a_host_stops_before_it_is_drained(pyplay, source):
+    send = {"copy": {"src": source, "dest": TOP + "sent/"}}
+    drain = {"command": "touch drained"}
+    rolling = {"hosts": "all", "gather_facts": False, "serial": 1, "pre_tasks": [drain], "tasks": [send]}
+    write(pyplay, [SLOW], {"dist/app": "old"}, later_plays=[rolling])
+    done = apply_while_editing(pyplay, {"dist/app": "new"})
+    assert (done.code, (pyplay.root / "drained").exists()) == (6, False), done
+    assert "dist/app changed during the apply" in done.out
+
+
 BUILD = {"build.sh": "mkdir -p dist; printf new > dist/app"}
 
 

@@ -47,6 +47,7 @@ from pyplay.plan.snapshot.view import SnapshotView
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
+_HOW_TO_CONTINUE = "after an edit, apply again; if a command writes the file, name it there, or make git ignore it"
 _ABSENT = Failure(errno.ENOENT)
 
 
@@ -242,7 +243,7 @@ def disputed_lines(paths: Iterable[str]) -> list[str]:
     with inputs.watching_paths(None):  # a cluster's worker asks the controller
         disputed = sorted(path for path in paths if inputs.view().query_path(_is_disputed, path))
     lines = [f"{path} changed during the apply, but no task is known to have written it" for path in disputed[:5]]
-    return lines and [*lines, "if a command writes such a file, name the file in that command, or make git ignore it"]
+    return lines and [*lines, _HOW_TO_CONTINUE]
 
 
 def _is_disputed(_path: str) -> bool:

@@ -117,7 +117,7 @@ class ApplyObserver(Observer):
         self._approvals = Approvals(plan)  # finds the planned steps of a task
         self._first_check = FirstCheck(plan, options)  # compares each host before its tasks
         self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
-        self.changed_variables = ChangedVariables(project, self.unplanned, strict=options.strict)
+        self.changed_variables = ChangedVariables(project, plan, self.unplanned, strict=options.strict)
         self._stopped = StoppedHosts(plan)
         self._later_tasks = LaterTasks(self._store, self._stopped.missing)
         self.stopped_in_always: dict[str, TaskResult] = {}  # the second contradiction of a host

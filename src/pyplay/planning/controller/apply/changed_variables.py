@@ -9,6 +9,7 @@ If such a file, or one of included tasks, has changed and no task is known to ha
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,9 +17,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
+from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.places import search_path, subdirectory
+from pyplay.language.templating.lookups.search import find_file
 from pyplay.ledger.model import CONTROLLER
 from pyplay.plan.snapshot.replay import Replay, disputed_lines
 from pyplay.recording.worker.attachments import steps_of
@@ -29,6 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.language.playbook.model import Task
+    from pyplay.plan.model.steps import Plan
     from pyplay.planning.worker.apply.unplanned import UnplannedTasks
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
@@ -41,7 +46,8 @@ class ChangedVariables:
     `awaited_sources` are the missing inventory sources that the playbook must generate before its last refresh.
     """
 
-    def __init__(self, project: Project, unplanned: UnplannedTasks, *, strict: bool) -> None:
+    def __init__(self, project: Project, plan: Plan, unplanned: UnplannedTasks, *, strict: bool) -> None:
+        self._plan = plan
         self._is_strict = strict
         self._project = project
         self._unplanned = unplanned
@@ -131,6 +137,9 @@ class ChangedVariables:
                     names.update(self._names_in(path, planned), self._names_in(path, None))
                 elif path in replay.changed:
                     self._stop(self._hosts_of(owner) if owner else self._batch.hosts, disputed_lines([path]))
+            for path, hosts in self._sources(self._batch):  # a host that stopped after its drain would stay drained
+                if replay.planned_content(path) is None and path in replay.changed:
+                    self._stop(hosts, disputed_lines([path]))
             if names:
                 self._unplanned.add_variables({*self._project.inventory.hosts, *self._batch.hosts}, names)
 
@@ -159,6 +168,25 @@ class ChangedVariables:
                 for directory, _, names in inputs.walk(str(top)):
                     paths = (Path(directory, name) for name in names)
                     yield from ((str(path), path.relative_to(top).parts[0]) for path in paths)
+
+    def _sources(self, batch: Batch) -> Iterator[tuple[str, list[str]]]:
+        """If the play of `batch` may drain hosts, yield each file that its planned tasks send, with their hosts."""
+        play = batch.play
+        if not (play.serial or play.post_tasks):
+            return
+        tasks = {task.address: task for task in self._project.loader.tasks.values() if task.play_id == play.id}
+        hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by task and source
+        for host in batch.hosts:
+            for step in self._plan.hosts[host].steps if host in self._plan.hosts else ():
+                args = step.arguments or {}
+                sends = "src" in traits_of(step.action).local_file and not read_boolean(args.get("remote_src"))
+                if sends and step.address in tasks and isinstance(source := args.get("src"), str):
+                    hosts[step.address, source].append(host)
+        for (address, source), of_source in hosts.items():
+            task = tasks[address]
+            if found := find_file(search_path(play, task), play.basedir, subdirectory(task), source):
+                below = (Path(directory, name) for directory, _, names in inputs.walk(found) for name in names)
+                yield from ((str(path), of_source) for path in (Path(found), *below))
 
     def _names_in(self, path: str, content: bytes | None) -> list[str]:
         """Return the variables in `content`, or else in the file `path`. The run itself reports a broken file."""
