@@ -114,6 +114,7 @@ def test_a_file_of_the_system_needs_its_exact_key_unless_it_is_a_drop_in(path, f
         ("sysctl", "/etc/sysctl.conf#vm.swappiness", "task"),
         ("cron", "/etc/cron.d/app#backup", "role"),
         ("cron", "root#backup", "role"),
+        ("sudoers_rule", "/etc/sudoers.d:ann", "role"),
         ("mount", "/etc/fstab#/data", "key"),
         ("checkout", "/var/lib/app", "key"),
         ("service", "ssh.service", "key"),

@@ -155,7 +155,7 @@ def _is_safe(removal: Removal, name: str) -> bool:
     file, file_type = removal.key.id.file, (entry.attributes or {}).get("type")
     if kind == "mount" or is_ssh_server(entry.key):
         return False
-    if not is_system_path(file):
+    if kind == "sudoers_rule" or not is_system_path(file):  # such a rule is a file in sudoers.d
         return True
     if kind == "path" and file_type == "directory":
         return not removal.rule.data  # it goes only if it is empty
