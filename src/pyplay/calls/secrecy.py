@@ -26,6 +26,7 @@ from pyplay.ledger.model import IDENTITY, LAYOUT, PLAIN_TEXT, SECRET_TEXT, SELEC
 from pyplay.ledger.resources.kept import without_text
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
+from pyplay.plan.render.access_lines import controls_access
 from pyplay.remote.module_utils.secret_names import may_hold_login
 from pyplay.report.old_text import layout_of
 from pyplay.tasks.contract.values import variable
@@ -119,8 +120,9 @@ class Secrecy:
                 if not self._secrets.spans(found[0]):
                     spans.append(found.span())
         is_secret = bool(spans) or holds_secret(call.args, self._secrets)
-        has_line = any(resource.id.kind == "part" for resource in call.resources)  # its text is the task's own
-        if not (is_secret or changes_text or has_line):
+        # The text of a line is the task's own, and that of a job, a sudo rule or a key is public.
+        is_known = any(resource.id.kind == "part" or controls_access(resource.id) for resource in call.resources)
+        if not (is_secret or changes_text or is_known):
             return []
         markers = [SECRET_TEXT if is_secret else PLAIN_TEXT]
         # Text without a known secret gets no layout. It may have been read from the file, with that file's secrets.

@@ -63,6 +63,8 @@ def test_no_other_line_is_public(file, line):
         "MYSQL_PWD='a canary' mysqldump",
         "mysqldump -u root -pcanary",
         "sshpass -p canary ssh",
+        "redis-cli -a Xq8canary1",
+        "/bin/backup 7f3acanary",
         "backup --db-password canary",
         "curl -u ann:canary",
         'curl -H "Authorization: Bearer canary"',
@@ -156,3 +158,21 @@ def test_a_secret_stays_hidden_when_it_comes_and_when_it_goes(pyplay, job, keywo
     text += output(pyplay, "plan", "site.yml", "--json")
     assert ("+* * * * * root /bin/public" in text, "-* * * * * root /bin/public" in removal) == (True, True)
     assert "canary" not in text + removal
+
+
+@pytest.mark.long
+def test_the_removal_of_a_rule_that_existed_before_shows_it(pyplay):
+    file = "{{ playbook_dir }}/sudoers.d/"
+    write(
+        pyplay,
+        {
+            "name": "Rule",
+            "copy": {"dest": file + "ann", "content": "{{ rule }}\n", "mode": "0440"},
+            "vars": {"rule": RULE},
+        },
+    )
+    (pyplay.root / "sudoers.d").mkdir(exist_ok=True)
+    output(pyplay, "site.yml")
+    output(pyplay, "apply", "site.yml", "--auto-approve")
+    write(pyplay)
+    assert f"-{RULE}" in output(pyplay, "plan", "site.yml", "--prune-existing=Rule")

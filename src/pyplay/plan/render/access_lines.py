@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from pyplay.language.templating.secrecy.hidden import is_plain_word
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
 from pyplay.remote.module_utils.no_log import MASK, mask_logins
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
@@ -42,6 +43,7 @@ _CREDENTIAL = re.compile(
     r"|\b(?:mysql|maria|mongo|sshpass)[^;|&]{0,200}?\s-p ?)"
     r"""(?:"[^"$`]++"|'[^']++'|(?![/$~-])[^\s"'&;|`(]{4,})"""  # a literal, and neither a path nor a substitution
 )
+_ARGUMENT_WORD = re.compile(r"/\S*+|([A-Za-z0-9]{8,}+)")  # a path is matched only to skip it
 _URL = re.compile(r"https?://\S++")
 _TOKEN_IN_URL = re.compile(r"(?<=[/:])(?=[\w-]*?\d)[\w-]{20,}+")
 
@@ -67,4 +69,10 @@ def public_line(line: str, syntax: re.Pattern[str]) -> str:
     if not syntax.match(line.replace(AFTER_APPLY, "0")):
         return ""
     line = _URL.sub(lambda url: _TOKEN_IN_URL.sub(MASK, url[0]), mask_logins(line))
-    return _CREDENTIAL.sub(rf"\g<name>{MASK}", line)
+    line = _CREDENTIAL.sub(rf"\g<name>{MASK}", line)
+    # A job on the host may have a secret that the project no longer uses, and that no run knows.
+    return _ARGUMENT_WORD.sub(_unless_token, line) if syntax is CRON_JOB else line
+
+
+def _unless_token(word: re.Match[str]) -> str:
+    return MASK if word[1] and not is_plain_word(word[1]) else word[0]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.runs import read_runs
 from pyplay.plan.model.removals import Disposition
 from pyplay.removal.common.dispositions import as_existing, left_in_place
@@ -44,7 +45,8 @@ def _with_tried_advice(remover: Remover, removals: Sequence[Removal]) -> list[Re
             result.append(removal)
         else:
             name = "" if _is_needed_to_log_in(trial) or _is_refused(trial) else trial.matched_by
-            result.append(with_existing_name(removal, name).with_probe(diff=trial.probe.diff))
+            diff = trial.probe.diff if kind_of(removal.key.kind).is_part else None
+            result.append(with_existing_name(removal, name).with_probe(diff=diff))
     return result
 
 

@@ -26,6 +26,7 @@ LOADED = "loaded"
 _MAX_DEPTH = 20
 _MAX_NUMBER = 1 << 128
 _COMMON_VALUE = re.compile(r"[A-Za-z]{,7}|-?[0-9]{,5}|localhost|127\.0\.0\.1")
+_PLAIN_WORD = re.compile(r"[A-Z]?[a-z]*+\d{,4}|[A-Z]++")
 _SETTING = re.compile(r"[a-z]{1,12}(-[a-z]{1,8})?")  # such as `production` or `www-data`, under a key such as `user`
 _PATH = re.compile(r"(/[a-z_.-]{1,24}([0-9][0-9.]{,4})?)+/?")  # such as `/srv/app`, but no path with a token in it
 _KEYWORDS = ("true", "false", "none", "null")
@@ -39,6 +40,11 @@ _DESCRIPTIVE_KEYS = frozenset({
 def is_common(text: str) -> bool:
     """Whether `text` is a short word or a small number, which output often holds for other reasons."""
     return _COMMON_VALUE.fullmatch(text) is not None
+
+
+def is_plain_word(word: str) -> bool:
+    """Whether a `word` of letters and digits is like `backup`, `Debian12` or `ALL`, and unlike a token."""
+    return _PLAIN_WORD.fullmatch(word) is not None
 
 
 def hidden_texts(name: str, value: object, depth: int = 0) -> Iterator[str]:

@@ -11,7 +11,7 @@ from itertools import filterfalse
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
-from pyplay.language.templating.secrecy.hidden import is_common
+from pyplay.language.templating.secrecy.hidden import is_common, is_plain_word
 from pyplay.language.templating.secrets import Hidden
 from pyplay.remote.module_utils.no_log import MASK, texts_in
 
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from pyplay.language.templating.secrets import SecretTexts
 
 _WORD = re.compile(r"[^\W_]+")
-_PLAIN_WORD = re.compile(r"[A-Z]?[a-z]*+\d{,4}|[A-Z]++")  # unlike a token
 _MIN_WITHIN_WORD = 6  # characters; a shorter value would be found by chance
 
 
@@ -32,12 +31,12 @@ def name_mask(written: object, sent: object, directories: Sequence[str], secrets
     What stays are the plain words of the task's arguments as they are `written`, the watched `directories`, and a name
     that is one short word.
     """
-    values = _words(sent) - set(filter(_PLAIN_WORD.fullmatch, _words(written)))
+    values = _words(sent) - set(filter(is_plain_word, _words(written)))
     long_values = [value for value in values if len(value) >= _MIN_WITHIN_WORD]
 
     def mask_word(word: re.Match[str]) -> str:
         found = [value for value in long_values if value in word[0]]
-        for token in filterfalse(_PLAIN_WORD.fullmatch, found):
+        for token in filterfalse(is_plain_word, found):
             secrets.add(Hidden(token))
         return MASK if found or word[0] in values else word[0]
 
