@@ -379,7 +379,7 @@ def test_the_undo_of_a_bootstrap_opens_the_login_of_root_again(lab, site, option
     site.write(CLOSE_ROOT[1:])
     site.run(*APPLY)
     site.inventory = lab.inventory("new", hosts=HOST)
-    assert f"the undo {LOCKED_OUT}" in site.run(*UNDO, *options)
+    assert f"the undo {LOCKED_OUT}" in site.run(*UNDO, *options, code=2)
     site.inventory = lab.inventory("root", hosts=HOST)
     assert site.gets_in()
 
