@@ -188,3 +188,11 @@ def test_a_missing_inventory_source_must_be_generated(pyplay, script, expected):
         (pyplay.root / name).unlink()
     pyplay.write({"make.sh": script})
     assert outcome(pyplay, done := pyplay(*APPLY, "-i", "more", "-l", "web1")) == expected, done
+
+
+def test_the_check_before_a_drain_lets_a_rollback_read_its_revision(pyplay):
+    rolling = {"hosts": "all", "gather_facts": False, "serial": 1, "tasks": [SEND]}
+    for word in "old", "new":
+        write(pyplay, [{"command": "true"}], {"dist/app": word}, later_plays=[rolling])
+        assert pyplay(*APPLY).code == 0
+    assert outcome(pyplay, done := pyplay("rollback", "--auto-approve")) == (0, "old"), done

@@ -184,9 +184,13 @@ class ChangedVariables:
                     hosts[step.address, source].append(host)
         for (address, source), of_source in hosts.items():
             task = tasks[address]
-            if found := find_file(search_path(play, task), play.basedir, subdirectory(task), source):
-                below = (Path(directory, name) for directory, _, names in inputs.walk(found) for name in names)
-                yield from ((str(path), of_source) for path in (Path(found), *below))
+            with suppress(AuthorError):  # the task reports that in its turn
+                found = find_file(search_path(play, task), play.basedir, subdirectory(task), source)
+                if found and inputs.is_dir(found):
+                    for directory, _, names in inputs.walk(found):
+                        yield from ((str(Path(directory, name)), of_source) for name in names)
+                elif found:
+                    yield found, of_source
 
     def _names_in(self, path: str, content: bytes | None) -> list[str]:
         """Return the variables in `content`, or else in the file `path`. The run itself reports a broken file."""
