@@ -10,5 +10,5 @@ renders `motd.j2`, which has a `{{ 60 | random }}`, and that somebody edits the 
 
 `view` has what `Recorder` and `Replay` share. `observations` decides what the apply reads again, because its own tasks
 may have changed it. `own_writes` tells which files they have written. Credentials are never stored, and
-are read afresh.
+are read again.
 """
