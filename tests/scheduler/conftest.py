@@ -259,7 +259,7 @@ class PlainTemplar:
     def with_vars(self, extra: Any) -> PlainTemplar:
         return self
 
-    with_scope = for_vars_file = with_vars
+    at = with_scope = for_vars_file = with_vars
     scope = property(lambda self: self)
 
 
