@@ -110,7 +110,7 @@ ROOMS = {
     "planning.worker": ("apply", "observe", "predict"),
     "recording": ("edit", "controller", "worker"),
     "plan": ("file", "render", "snapshot", "model"),
-    "removal": ("replacements", "orphans", "execute", "undo", "common"),
+    "removal": ("rollback", "replacements", "orphans", "execute", "undo", "common"),
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "commands": ("doc", "doctor", "explain", "pull", "repl"),
     "run": ("resume", "pending_work", "checks", "history_recording", "history"),

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.diagnostics.errors import InventoryError, OptionsError
+from pyplay.base.diagnostics.errors import AuthorError, InventoryError, OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
@@ -22,8 +22,10 @@ from pyplay.plan.file.overrides import request_of
 from pyplay.plan.render.approval import check_can_ask, is_approved
 from pyplay.plan.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.report.names import MACHINE_READABLE, select_reporters
+from pyplay.report.shown import one_line
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_for_planning, open_project
+from pyplay.run.request import RunRequest
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -35,11 +37,12 @@ if TYPE_CHECKING:
     from pyplay.plan.model.records import Proposal
     from pyplay.plan.model.steps import Basis, Plan
     from pyplay.plan.snapshot.recorder import Recorder
-    from pyplay.planning.controller.apply.progress import Returning, Supplied
+    from pyplay.planning.controller.apply.progress import Supplied
     from pyplay.planning.controller.apply.stale_plan import EarlyLocks
+    from pyplay.removal.api import Reverts
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.run.request import Caller, RunRequest
+    from pyplay.run.request import Caller
 
     Watch = Callable[[Project, Console], None]  # records the run of a project in the history
 
@@ -78,13 +81,14 @@ class ApplyRequest:
 class Rollback(NamedTuple):
     """What makes a plan and apply a rollback. Its plan `reads` a revision. With `is_preview`, nothing is applied.
 
-    `earlier` is a project that has asked for the passwords already.
+    `earlier` is a project that has asked for the passwords already. `remarks` come before the plan.
     """
 
-    reads: Recorder
-    returning: Returning
+    reads: Callable[[], Recorder]
+    reverts: Reverts
     is_preview: bool
-    earlier: Project | None
+    earlier: Project
+    remarks: Sequence[str]
 
 
 class Planned(NamedTuple):
@@ -168,14 +172,12 @@ def _make(
     playbooks = load(project)
     if early_locks is not None:
         early_locks.take(project)
-    if rollback is not None:
-        rollback.returning.reverts.mark_plays(project)
-    made = create_plan.make_plan(project, console, playbooks)
+    made = create_plan.make_plan(project, console, playbooks, rollback and rollback.reverts.prepare(project))
     if (unread := made.overview.unread_sources) and not (made.hosts or project.inventory.hosts):
         message = f"the plan has no hosts, and the inventory source {unread[0]} could not be read"
         raise InventoryError.of("no-inventory", message, help="fix or remove that inventory source")
     if rollback is not None:
-        return rollback.returning.reverts.added_to(made, project, console)
+        return rollback.reverts.added_to(made, project, console)
     if made.ledger is not None and made.ledger.lineage:
         _warn_if_rolled_back(project, made.ledger)
     return made
@@ -203,6 +205,16 @@ def _warn_if_rolled_back(project: Project, basis: Basis) -> None:
 
 def apply(request: ApplyRequest, caller: Caller) -> int:
     """Apply a plan, and return the exit code. A new plan is shown and needs approval. Raises AuthorError."""
+    try:
+        return _apply(request, caller)
+    except (AuthorError, KeyboardInterrupt):
+        from pyplay.commands.rollback_subject import note_rejected_apply  # noqa: PLC0415
+
+        note_rejected_apply(request.run or RunRequest.of(request.overrides or {}))
+        raise
+
+
+def _apply(request: ApplyRequest, caller: Caller) -> int:
     with CommandRecording() as history:
         if request.run is None:
             path = request.plan_file or ""
@@ -228,12 +240,17 @@ def plan_and_apply(
         check_can_ask(run.playbooks)
     with EarlyLocks() as early_locks, closing(SpareWorkers()) as spare_workers:
         caller = replace(caller, spare_workers=spare_workers)
-        proposal, project, console = propose(
-            run, replace(caller, reporters=()), None if is_preview else early_locks, watch=watch, rollback=rollback
-        )
+        planning = replace(caller, reporters=())
+        locking = None if is_preview else early_locks
+        proposal, project, console = propose(run, planning, locking, watch=watch, rollback=rollback)
+        if rollback and rollback.reverts.needs_new_plan:
+            planning, rollback = replace(planning, zygote=None), rollback._replace(earlier=project)
+            proposal, project, console = propose(run, planning, locking, watch=watch, rollback=rollback)
         output = console.output
         if select_reporters(project.settings.stdout_callback, ()).stdout in MACHINE_READABLE:
             output = output.on_stderr()
+        for line in (*rollback.reverts.returning(), *rollback.remarks) if rollback else ():
+            output.line(one_line(project.secrets.mask(line)))
         PlanText(output).write({**proposal.document, "rollback": rollback is not None})
         if is_preview:
             return _preview_code(proposal.plan)
@@ -249,8 +266,8 @@ def plan_and_apply(
                 else "No host could be planned, so the apply will not change any host."
             )
         caller = replace(caller, zygote=None)
-        locks, returning = early_locks.locks, rollback and rollback.returning
-        return carry_out(proposal, run, request, caller, watch, earlier=project, locks=locks, returning=returning)
+        locks, reverts = early_locks.locks, rollback and rollback.reverts
+        return carry_out(proposal, run, request, caller, watch, earlier=project, locks=locks, reverts=reverts)
 
 
 def _preview_code(made: Plan) -> int:
@@ -290,7 +307,7 @@ def propose(
     from pyplay.plan.snapshot import capture, recorder  # noqa: PLC0415
     from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
 
-    reads = rollback.reads if rollback else recorder.Recorder()
+    reads = rollback.reads() if rollback else recorder.Recorder()
     with reads.installed():
         project, console = open_for_planning(request, caller, earlier=rollback and rollback.earlier)
         reads.use_vault(project.vault)
@@ -332,12 +349,12 @@ def carry_out(
     *,
     earlier: Project | None = None,
     locks: Locks | None = None,
-    returning: Returning | None = None,
+    reverts: Reverts | None = None,
 ) -> int:
     """Apply `proposal` with the options `run`, and return the exit code. Raises AuthorError.
 
     If the proposal was made by the same command, pass its project as `earlier` and its ledger locks as `locks`.
-    A rollback passes what it is `returning` to.
+    A rollback passes its `reverts`.
     """
     from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
     from pyplay.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
@@ -352,7 +369,7 @@ def carry_out(
         no_refresh=run.no_refresh,
         planned_at=proposal.snapshot.began.timestamp(),
         is_saved=bool(proposal.fingerprint),
-        is_rollback=returning is not None,
+        is_rollback=reverts is not None,
     )
     opening = partial(open_project, run, replace(caller, is_brief=True), earlier=earlier)
     with reopened(proposal, opening) as (project, console), console.reporting():
@@ -379,7 +396,7 @@ def carry_out(
                 locks=locks,
                 inputs=inputs_digest(proposal),
                 fingerprint=proposal.fingerprint,
-                source=returning or (None if request.in_playset else _supplied(proposal, project)),
+                source=reverts or (None if request.in_playset else _supplied(proposal, project)),
             )
             if code == 0:
                 _check_removed_for_drift(project, console, plan)

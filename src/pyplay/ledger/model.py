@@ -62,7 +62,7 @@ ACTION = "action"
 """The kind under which a run's changes list a task that no undo can take back, such as `shell`. It gets no entry.
 
 Its identity is the module, its `needs` are the paths that it names, and its attributes say whether it has `reported` a
-change, and whether it `restarts` something.
+change, and whether it `restarts` something. Since schema 11, they also have the `digest` of its arguments.
 """
 INTENT_KIND = "intent"
 """See `documents.INTENT`."""

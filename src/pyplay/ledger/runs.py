@@ -52,6 +52,9 @@ class RunRecord:
         incomplete: The hosts of its plan that have not completed the revision.
         succeeded: Whether all hosts that could be reached have completed it.
         rolls_back_to: For a rollback, the apply whose revision it has.
+        takes_back: For a rollback, the runs that it reverts. None before schema 11.
+        returned: The hosts on which it has done so.
+        is_followed_by_rejection: Whether a later apply has ended before it could be recorded, as at a syntax error.
     """
 
     name: str
@@ -84,6 +87,9 @@ class RunRecord:
     incomplete: Sequence[str] = ()
     succeeded: bool = False
     rolls_back_to: str = ""
+    takes_back: Sequence[str] | None = None
+    returned: Sequence[str] = ()
+    is_followed_by_rejection: bool = False
 
     def has_name(self, name: str) -> bool:
         """Whether `name` is the start or the end of the run's name, as for `pyplay runs show`."""

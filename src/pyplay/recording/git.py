@@ -92,6 +92,10 @@ class Git:
             tree=commit.tree,
         )
 
+    def commit_named(self, name: str) -> str:
+        """Return the commit that `name` stands for, such as a tag, or ""."""
+        return self._ask("rev-parse", "--verify", "--quiet", "--end-of-options", f"{name}^{{commit}}") or ""
+
     def _commit(self, revision: str) -> _Commit | None:
         commits = self._commits("--max-count=1", revision)
         return commits[0] if commits else None

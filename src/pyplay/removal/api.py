@@ -4,7 +4,7 @@ undo       `open_undo` yields an `Undoing`, which the caller has `confirm` and t
 destroy    `open_destroy` yields a `Destroying`, likewise
 prune      `with_removals` adds the orphans to a plan, and `prune` removes them after the tasks of its apply;
                a rolling play calls `prune_batch` before its handlers
-rollback   `Reverts` adds to a plan what newer revisions have added, which its apply then removes as in a prune
+rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan what is restored from the record
 """
 
 from pyplay.removal.destroy_operation import Destroying, open_destroy, refuse_stale
@@ -12,15 +12,40 @@ from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.orphans.trace import Trace
 from pyplay.removal.prune_plan import check_options, restricting_option, with_removals
 from pyplay.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
-from pyplay.removal.reverts import Reverts
+from pyplay.removal.rollback.reverts import Reverts, run_in_order
+from pyplay.removal.rollback.shares import Share, shares_of
+from pyplay.removal.rollback.slots import EARLY, LATE, Slot
 from pyplay.removal.shared_steps import DECLINED
 from pyplay.removal.undo.choice import playbooks_of_run
 from pyplay.removal.undo.observed import RESTORE_FILES_OPTION
 from pyplay.removal.undo_operation import Undoing, open_lockout_undo, open_undo
 
 __all__ = [
-    "DECLINED", "FAILED", "RESTORE_FILES_OPTION", "Destroying", "Remover", "Reverts", "TaskOutcome", "Trace",
-    "Undoing", "check_options", "name_suspects", "open_destroy", "open_lockout_undo", "open_undo",
-    "playbooks_of_run", "prune", "prune_batch", "refuse_stale", "remove_old_resources", "restricting_option",
+    "DECLINED",
+    "EARLY",
+    "FAILED",
+    "LATE",
+    "RESTORE_FILES_OPTION",
+    "Destroying",
+    "Remover",
+    "Reverts",
+    "Share",
+    "Slot",
+    "TaskOutcome",
+    "Trace",
+    "Undoing",
+    "check_options",
+    "name_suspects",
+    "open_destroy",
+    "open_lockout_undo",
+    "open_undo",
+    "playbooks_of_run",
+    "prune",
+    "prune_batch",
+    "refuse_stale",
+    "remove_old_resources",
+    "restricting_option",
+    "run_in_order",
+    "shares_of",
     "with_removals",
 ]  # fmt: skip

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pyplay.removal.execute.remover import Remover
     from pyplay.removal.orphans.trace import Trace
 
-_IN_USE_UNTIL_RESTART = ("user", "group", "mount")
+IN_USE_UNTIL_RESTART = ("user", "group", "mount")
 _MAY_RESTART = ("package", "service")
 
 
@@ -40,7 +40,7 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
         is_own = removal.key.scope in (host, CONTROLLER) and all(claim.host == host for claim in removal.claims)
         handler_plays = {handler_play for _, handler_play, _ in removal.notifications.handlers}
         is_of_play = handler_plays == {play} if handler_plays else Address(removal.claim.address).is_inside(play)
-        must_wait = removal.key in late or removal.probe.may_lock_out or removal.key.kind in _IN_USE_UNTIL_RESTART
+        must_wait = removal.key in late or removal.probe.may_lock_out or removal.key.kind in IN_USE_UNTIL_RESTART
         return bool(play) and is_own and is_of_play and not (must_wait or remover.is_replicated(removal))
 
     candidates = reversible(removals, may_go_in_batch)

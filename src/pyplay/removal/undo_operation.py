@@ -9,6 +9,7 @@ A *stack* is one playbook's share of the ledger, and a *scope* is the machine or
 from __future__ import annotations
 
 from contextlib import contextmanager
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -17,7 +18,7 @@ from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import RunRecord, amend, holders_of_running, moves_since
 from pyplay.plan.model.removals import Disposition, Orphans, Removal
 from pyplay.recording.controller.pending_work import loaded_tasks
-from pyplay.recording.controller.revisions import rollback_command
+from pyplay.recording.controller.releases import rollback_command
 from pyplay.recording.controller.rollouts import rollouts_of
 from pyplay.recording.controller.undone_runs import (
     record_restored,
@@ -33,6 +34,7 @@ from pyplay.removal.common.selection import PRE_POST_OPTION
 from pyplay.removal.execute.actions import with_actions
 from pyplay.removal.execute.notifying import RemovalHandlers, with_all_handlers
 from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.reading import read_states
 from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.execute.rollback import Rollback
 from pyplay.removal.shared_steps import (
@@ -159,7 +161,7 @@ class Undoing:
         removals = _undo_removals(remover, changes, scopes, self._completed, with_data=request.with_data)
         remover.print_line(f"Run {run.name} of {stack}, by {run.who}.")
         removals = remover.spare_shared(removals)
-        probed = changes.completed(probe(remover, removals, diff=request.diff))
+        probed = changes.completed(probe(remover, removals, diff=request.diff), partial(read_states, remover))
         gone = {each.key for each in probed if each.gone}
         put_back = with_all_handlers(each for each in removals if each.changes and each.key in gone)
         due = {each.key: each.notifications.handlers for each in put_back}

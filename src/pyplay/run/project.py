@@ -84,6 +84,7 @@ class Project:
         self.playbooks: Sequence[tuple[str, Sequence[Play]]] = ()  # set by the command that is to run them
         # In a rollback: the revision's project, unless that is the one around its files, and its git commit.
         self.restored: tuple[str | None, str] | None = None
+        self.adapt_inventory: Callable[[Inventory], None] = lambda _: None  # a rollback brings it up to date
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append
         self.vault: VaultSecrets = earlier.vault if earlier else vault_secrets(request, self.settings, self.warn)
@@ -233,7 +234,7 @@ class Project:
 
     def parse_inventory(self, sources: Sequence[str], warn: Callable[[Diagnostic], None], *, fresh: bool) -> Inventory:
         """Return the inventory of `sources`, without the variables of vars plugins. Raises AuthorError."""
-        return load_inventory(
+        inventory = load_inventory(
             sources,
             self.settings,
             basedir=inputs.getcwd(),
@@ -245,6 +246,8 @@ class Project:
             fresh=fresh,
             cached_facts=self.cached_facts,
         )
+        self.adapt_inventory(inventory)
+        return inventory
 
     def inventory_plugin(self, name: str) -> SourceParser | None:
         """Return the parser of the inventory plugin `name`, or None if there is none. Raises AuthorError."""

@@ -54,9 +54,11 @@ def host_layers(
     if host.vars:
         layers.append(host.vars)
     for files in (*inventory_vars, *playbook_vars):
-        values = files.host(host.name)
+        values = files.host(inventory.former_names.get(host.name, host.name))
         if values:
             layers.append(values)
+    if overrides := inventory.overrides.get(host.name):
+        layers.append(overrides)
     return layers
 
 

@@ -45,6 +45,8 @@ class Inventory:
         incomplete: By source, what it lacked although it was read.
         unfilled: The groups that a script lists, but that have no hosts.
         vars_files: The `group_vars` and `host_vars` next to the inventory sources, in the order of the sources.
+        overrides: By host, the variables that take precedence over all others of the inventory.
+        former_names: The name in the sources of each host that `rename_host` has renamed.
         precedence: The order of the layers of group variables.
         merging: Whether `hash_behaviour` is `merge`.
         replace_invalid: Whether characters that are invalid in a variable name are replaced by `_` in group names.
@@ -52,6 +54,8 @@ class Inventory:
     """
 
     unfilled: frozenset[str] = frozenset()  # older checkpoints lack it
+    overrides: Mapping[str, Variables] = NO_VARS
+    former_names: Mapping[str, str] = NO_VARS
 
     def __init__(
         self,
@@ -263,6 +267,16 @@ class Inventory:
             new_members.remove(name)
         self.hosts.add_to_group(group, new_members)
         self.version += 1
+
+    def rename_host(self, old: str, new: str) -> None:
+        """Give a host another name. It keeps its place and its `host_vars`, and patterns still find it as `old`."""
+        hosts = [(new if name == old else name, self.hosts.pop(name)) for name in list(self.hosts)]
+        self.hosts.update(hosts)
+        self.hosts[new].name = new
+        for group in self.groups.values():
+            group.hosts = {new if name == old else name: None for name in group.hosts}
+        self.former_names = {**self.former_names, new: old}
+        self.add_host(new, [old])
 
     def leave(self, group: str, hosts: Iterable[str]) -> None:
         """Take `hosts` out of `group`, which lists them."""

@@ -30,6 +30,7 @@ and only the host decodes it again. The keys are:
 - `admits_login`: set if a firewall rule is the last one that lets pyplay's SSH connection in.
 - `place`: a digest of where a resource was made, such as a cloud's account and region, or a server's socket. The
   controller sets it.
+- `interim`: set by the controller if the resource was no longer as the plan had found it, as after a command.
 - `users`: the users other than root whose reports went into the entry (`Claim.limited_user`). A host cannot set
   this key, or the next two.
 - `first_user`: the one among them who reported that pyplay created the resource, or first changed it.
@@ -57,7 +58,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 REFERENCE = "@"
-PLACE = "place"
+PLACE, INTERIM = "place", "interim"
 FOUND, FOUND_FIELDS = "found", ("time", "content", "owner", "group", "mode")
 _MAX_LENGTHS = {
     "content": 1_500_000,

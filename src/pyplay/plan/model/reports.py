@@ -100,13 +100,18 @@ def paths_named(args: ModuleOptions) -> tuple[str, ...]:
     return tuple(dict.fromkeys(paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line), "cmd": None})))
 
 
-def action_report(stack: str, host: str, step: Step) -> Report:
+def action_digest(step: Step, codec: RowCodec) -> str:
+    """Return a keyed digest of the module and the arguments of `step`."""
+    return codec.digest(ascii([step.action, step.arguments or step.shown.arguments or {}]), secret=True)[:20]
+
+
+def action_report(stack: str, host: str, step: Step, codec: RowCodec) -> Report:
     """Return the report of a step that no undo can take back."""
     args = {} if step.private else step.arguments or {}
     resource = Resource(
         id=ResourceId(ACTION, short_name(step.action)),
         change=Change.NONE,
-        after={"reported": step.irreversible, "restarts": restarts(args)},
+        after={"reported": step.irreversible, "restarts": restarts(args), "digest": action_digest(step, codec)},
         needs=tuple(ResourceId("path", path) for path in paths_named(args)),
         writes=tuple(paths_in({"creates": (step.arguments or {}).get("creates")})),
     )

@@ -19,6 +19,7 @@ from pyplay.ledger.documents import ACTION_HOSTS, update
 from pyplay.ledger.host_records import Action, Edit, HostRecord, edit_records, records_by_host
 from pyplay.ledger.model import Transaction
 from pyplay.plan.model.basis import planned_hosts
+from pyplay.plan.model.reports import action_digest
 from pyplay.plan.model.steps import Verdict
 from pyplay.plan.model.traits import restarts
 
@@ -78,7 +79,7 @@ class AppliedActions:
             address=self.address_of(step.address),
             name=self._mask(step.name),
             delegate=self._mask(step.delegate),
-            digest=self._ledger.codec.digest(ascii([step.action, arguments]), secret=True)[:20],
+            digest=action_digest(step, self._ledger.codec),
             is_one_time="creates" in arguments or "removes" in arguments,
         )
 

@@ -1,6 +1,7 @@
-"""Note what commands have written before a task protects it, so that no removal makes that readable again.
+"""Note what the earlier tasks of an apply, such as commands, have written to a resource before its own task changes it.
 
-A command may write outside the watched directories. But the plan has seen each path before the command ran.
+No removal may make that readable again, and no rollback may take it for the state before the apply. A command may write
+outside the watched directories. But the plan has seen each path before the command ran.
 """
 
 from __future__ import annotations
@@ -11,11 +12,14 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.resources.kept import FOUND
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.resources.kept import FOUND, INTERIM
+from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import HostPlan, Step, Verdict
 
 if TYPE_CHECKING:
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Key
     from pyplay.ledger.observed_files import ObservedChanges
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.plan.model.steps import Plan
@@ -27,6 +31,7 @@ class CommandFiles:
     def __init__(self, plan: Plan, changes: ObservedChanges) -> None:
         self._plan = plan
         self._planned = cache(self._planned_after_command)
+        self._first_seen = cache(self._first_observations)
         self._changes = changes
 
     def _planned_after_command(self, host: str) -> dict[ResourceId, Resource]:
@@ -37,8 +42,22 @@ class CommandFiles:
         resources = (resource for step in steps for resource in step.resources)
         return {each.id: each for each in resources if each.before is None or FOUND in each.kept}
 
+    def _first_observations(self, host: str) -> dict[Key, Resource]:
+        steps = reversed(self._plan.hosts.get(host, HostPlan()).steps)
+        return {key_of(host, step, each): each for step in steps for each in (*step.outlook.preview, *step.managed)}
+
+    def _is_interim(self, host: str, report: Report) -> bool:
+        if not report.resource.changes or (planned := self._first_seen(host).get(report.key)) is None:
+            return False
+        seen, found = own_attributes(planned.before), report.resource.before
+        if seen is None or found is None:
+            return (seen is None) != (found is None)
+        return any(found.get(name, value) != value for name, value in seen.items())
+
     def revised(self, host: str, report: Report) -> Report:
         """Return `report` with its file as the plan has found it. Note a path that the plan has found missing."""
+        if self._is_interim(host, report):
+            report = replace(report, resource=replace(report.resource, kept={**report.resource.kept, INTERIM: True}))
         resource = report.resource
         planned = self._planned(host).get(report.key.id) if resource.changes else None
         if planned is None:

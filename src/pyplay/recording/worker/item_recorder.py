@@ -118,6 +118,7 @@ class ItemRecorder:
         self.tainted = False  # whether the next apply must replace the item's resources, after a failure
         self.taints_if_unfinished = False  # whether they are of no use until its `after_*` actions have run
         self._is_unanswered = False  # the last call got no answer, so it may or may not have changed the host
+        self._is_restored = False  # a rollback restores one of its resources from the record, in its place
         self.rules: dict[str, Any] = {}
         self.replacement: Replacement | None = None
         self.steps_before: tuple[Step, ...] = ()
@@ -169,16 +170,17 @@ class ItemRecorder:
         return Verdict.NONE
 
     def _only_owes_change(self) -> bool:
-        """Whether the item has changed nothing, but must say `changed` because its load is pending."""
+        """Whether the item has changed nothing, but must say `changed` for a pending load or for a rollback."""
         item = self.item
         view = self.ledger_view
         # `view.loads` has the items that have one. Only a task with `register` can tell others that it has changed.
-        if view is None or not view.loads or not item.task.register or any(each.changes for each in self.resources):
+        may_owe = self._is_restored or (view is not None and view.loads and item.task.register)
+        if view is None or not may_owe or any(each.changes for each in self.resources):
             return False
-        return view.owes_change(item.host, item.task.address, self.claimant.key())
+        return self._is_restored or view.owes_change(item.host, item.task.address, self.claimant.key())
 
     def with_owed_change(self, answer: Result) -> Result:
-        """Return the `answer` of the item's action, as a change if its load is pending."""
+        """Return the `answer` of the item's action, as a change if it owes one."""
         has_succeeded = not (answer.get("failed") or answer.get("skipped") or answer.get("unreachable"))
         if has_succeeded and self._only_owes_change():
             return {**answer, "changed": True}
@@ -303,7 +305,7 @@ class ItemRecorder:
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
         identifying_call = call._replace(options={**call.options, "identify": True})  # the host adds its machine id
         try:
-            finding = known_finding() if known_finding else await examiner(identifying_call)
+            finding = known_finding() if known_finding else await self._unless_held(identifying_call, examiner)
         except (HostUnreachable, RunnerError, asyncio.CancelledError) as error:
             self._is_unanswered = True
             has_lost_connection = isinstance(error, HostUnreachable) and not isinstance(error, RunnerEnded)
@@ -313,6 +315,14 @@ class ItemRecorder:
         # A failure with raw output means that the module was killed before it could answer.
         self._is_unanswered = bool(finding.result.get("failed")) and "module_stdout" in finding.result
         self.note_machine(finding, connection)
+        return finding
+
+    async def _unless_held(self, call: RemoteCall, examiner: Examiner) -> Finding:
+        view = self.ledger_view
+        if view is None or view.holding is None:
+            return await examiner(call)
+        finding, is_restored = await view.holding.send(self.item, self.claimant, call, examiner)
+        self._is_restored |= is_restored
         return finding
 
     def record(self, call: RemoteCall, finding: Finding) -> None:

@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Step
+    from pyplay.recording.worker.holding import Holding
     from pyplay.recording.worker.intent_writer import GroupCommit
     from pyplay.recording.worker.protection import Protections
     from pyplay.recording.worker.recorded_answers import RecordedAnswers
@@ -76,6 +77,7 @@ class LedgerView:
             False  # in a plan, whether steps need their signatures (see `planning.worker.predict.signatures`)
         )
         self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `load_work`)
+        self.holding: Holding | None = None  # in a rollback
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
 
         # What this worker has learned.
@@ -196,7 +198,7 @@ class LedgerView:
             if self.records and (
                 step.irreversible or step.may_write
             ):  # it did, or may have done, what no undo takes back
-                new_reports.append(action_report(self.stack, host, step))
+                new_reports.append(action_report(self.stack, host, step, self.ledger.codec))
             if self.records and not self.is_recorded(host, step):
                 step_reports = self.reports_of(host, step)
                 self._claims.invalidate(step_reports)

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -46,6 +47,7 @@ class RunFacts:
         overwritten: The files and lines that a tree, such as an archive, has overwritten before a task set them again.
             Each has that tree.
         lost_paths: After the probe, by scope, the files and links whose former state does not come back.
+        sources: After the probe, what the hosts have now at the `source_of` the copies in `before_command`.
     """
 
     ledger: Ledger
@@ -56,10 +58,18 @@ class RunFacts:
     before_command: set[Key] = field(default_factory=set[Key])
     overwritten: dict[Key, LedgerEntry] = field(default_factory=dict[Key, LedgerEntry])
     lost_paths: dict[str, set[str]] = field(default_factory=dict[str, set[str]])
+    sources: Mapping[Key, Attributes | None] = field(default_factory=dict[Key, "Attributes | None"])
 
     def arguments_of(self, removal: Removal) -> ModuleOptions:
         """Return the arguments of the task that has made the change."""
         return self.ledger.arguments(removal.claim.arguments) or {}
+
+    def source_of(self, removal: Removal) -> Key | None:
+        """If the task of `removal` has copied or linked a path on its host, return that path."""
+        arguments: ModuleOptions = self.arguments_of(removal) if removal.key.kind == "path" else {}
+        if not (arguments.get("remote_src") or arguments.get("state") == "hard"):
+            return None
+        return Key(removal.key.scope, "path", posixpath.normpath(str(arguments.get("src"))))
 
 
 class Undo:
@@ -215,13 +225,13 @@ def last_copy(removal: Removal, undo: Undo) -> str | None:
     precedes_command = key.kind == "path" and key in run.before_command
     if not removal.changes or removal.returns or not (lost or precedes_command):
         return None
-    arguments = run.arguments_of(removal)
-    is_copy = arguments.get("remote_src") or arguments.get("state") == "hard"
-    source = posixpath.normpath(str(arguments.get("src")))
-    is_lost = any(is_within(source, path) or is_within(path, source) for path in lost)
+    if (source := run.source_of(removal)) is None:
+        return None
+    is_lost = any(is_within(source.identity, path) or is_within(path, source.identity) for path in lost)
     # A task such as `shell` may have overwritten any original of which the run has saved nothing.
-    may_be_lost = precedes_command and Key(key.scope, "path", source) not in run.stacks
-    if is_copy and (is_lost or may_be_lost):
+    content = (run.sources.get(source) or {}).get("content")
+    is_intact = content is not None and content == (removal.entry.attributes or {}).get("content")
+    if is_lost or (precedes_command and source not in run.stacks and not is_intact):
         return "this may be the only remaining copy of the source file"
     return None
 

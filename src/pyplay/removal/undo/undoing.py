@@ -52,7 +52,7 @@ from pyplay.removal.undo.undo_blockers import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import Claim
     from pyplay.ledger.store.sql import Ledger
@@ -331,15 +331,19 @@ class RunUndo:
         disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
         return replace(removal, disposition=disposition, former=former, reason="")
 
-    def completed(self, probed: Iterable[Removal]) -> list[Removal]:
-        """Return the `probed` removals as they are shown and carried out."""
+    def completed(
+        self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
+    ) -> list[Removal]:
+        """Return the `probed` removals as they are shown and carried out. `read` reads resources on their hosts."""
         removals = {removal.key: self._as_shown(removal) for removal in probed}
         for file, resource in self._restored_files.items():
             if file in removals and (removals[file].changes or removals[file].gone):  # that undoes the resource
                 removals[resource] = replace(removals[resource], disposition=Disposition.RELEASE, reason="", gone=True)
         removals |= kept_by(HOST_ANSWERS, removals, self._facts)
         removals = {removal.key: removal for removal in _without_losses_in_checkouts([*removals.values()])}
-        facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]))
+        copies = (each for key, each in removals.items() if each.changes and key in self._facts.before_command)
+        sources = {source: each.claim for each in copies if (source := self._facts.source_of(each))}
+        facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]), sources=read(sources))
         kept = kept_by(AFTER_PROBE, removals, facts)
         removals |= kept
         keep_needed(removals, [removal.entry for removal in kept.values()])

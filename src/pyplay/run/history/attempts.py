@@ -47,9 +47,9 @@ class Attempts:
                 stages[host] = new
                 self._log(playbook, host, new)
 
-    def release(self) -> None:
-        """Record that the removals have ended."""
-        self.held.clear()
+    def release(self, except_on: Collection[str] = ()) -> None:
+        """Record that the removals have ended, `except_on` some hosts."""
+        self.held.intersection_update(except_on)
         for playbook, host in sorted(self._waiting):
             self.move(playbook, [host], FINISHED)
 

@@ -14,7 +14,7 @@ from fnmatch import fnmatchcase
 from itertools import islice
 from pathlib import Path, PurePath
 from statistics import median
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
@@ -309,6 +309,35 @@ def failed_hosts(run_id: str) -> set[str]:
             return {host for (host,) in database.execute(query, (run_id,))}
     except AuthorError:
         return set()
+
+
+class RegularChange(NamedTuple):
+    """A regular `run` has changed `host` in the task at `address`."""
+
+    run: str
+    host: str
+    address: str
+
+
+def regular_changes(run_id: str, hosts: Collection[str]) -> list[RegularChange]:
+    """Return what regular runs have changed on `hosts` after the run `run_id`, as far as the history can be read."""
+    query = (
+        "SELECT DISTINCT other.id, r.host, t.address, coalesce(ours.address, ''), coalesce(theirs.address, '') "
+        "FROM runs other JOIN changes c ON c.run = other.run JOIN results r ON (r.run, r.result) = (c.run, c.result) "
+        "JOIN tasks t ON (t.run, t.task) = (r.run, r.task) LEFT JOIN runs own ON own.id = ?1 "
+        "LEFT JOIN addresses ours ON (ours.run, ours.host) = (own.run, r.host) "
+        "LEFT JOIN addresses theirs ON (theirs.run, theirs.host) = (other.run, r.host) "
+        "WHERE other.id > ?1 AND other.kind IN ('run', 'resume') AND NOT predicted"
+    )
+    try:
+        with reading(state_directory(os.environ)) as database:
+            return [
+                RegularChange(run, host, address)
+                for run, host, address, ours, theirs in database.execute(query, (run_id,))
+                if host in hosts and HostIdentity.parse(ours).matches(HostIdentity.parse(theirs))
+            ]
+    except AuthorError:
+        return []
 
 
 def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:

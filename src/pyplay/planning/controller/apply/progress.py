@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple, cast
 from pyplay.base.dataclass import replace
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.planning.controller.apply.pending_work import ApplyTracker
-from pyplay.removal.api import restricting_option
+from pyplay.removal.api import Reverts, restricting_option
 from pyplay.run.resume.unfinished import RunProgress, unfinished_hosts
 from pyplay.scheduler.state import Phase
 
@@ -26,14 +26,12 @@ if TYPE_CHECKING:
     from pyplay.calls.worker_session import LastingRun
     from pyplay.inspection.baseline_update import BaselineUpdate
     from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.runs import RunRecord
     from pyplay.plan.model.removals import Removal
     from pyplay.plan.model.steps import Plan
     from pyplay.plan.snapshot.revision import Revision
     from pyplay.planning.controller.apply.apply_observer import ApplyObserver
     from pyplay.planning.controller.apply.stale_plan import ApplyRecording
     from pyplay.recording.controller.recorded_runs import Recording
-    from pyplay.removal.api import Reverts
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
@@ -48,13 +46,6 @@ class Supplied(NamedTuple):
 
     revision: Revision
     identity: Sequence[object]
-
-
-class Returning(NamedTuple):
-    """The apply to which a rollback returns, and what it reverts."""
-
-    target: RunRecord
-    reverts: Reverts
 
 
 class ApplyProgress(RunProgress):
@@ -75,6 +66,7 @@ class ApplyProgress(RunProgress):
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
         source: Where the apply's revision comes from. None if it stores none.
         unreverted: In a rollback, the hosts that have missed a revert.
+        working: The hosts of the plan. In a rollback, only those that it returns.
         way_back: The line of the summary that suggests a rollback or an undo, if any.
     """
 
@@ -87,7 +79,7 @@ class ApplyProgress(RunProgress):
         *,
         guard: LoginGuard,
         recording: Recording | None,
-        source: Supplied | Returning | None = None,
+        source: Supplied | Reverts | None = None,
     ) -> None:
         self.pending = ApplyTracker(project, console, playbooks, observer, recording)
         super().__init__(self.pending, playbooks)
@@ -98,6 +90,9 @@ class ApplyProgress(RunProgress):
         self.observer = observer
         self.guard = guard
         self.source = source
+        self.working = set(self.plan.hosts)
+        if isinstance(source, Reverts):
+            self.working &= source.holding.roles.affected
         self.is_partial = bool(restricting_option(project))
 
         self.code = 0
@@ -135,7 +130,8 @@ class ApplyProgress(RunProgress):
         """After the scheduler's run, record the hosts that it has left unfinished."""
         yield context
         self.unfinished = set(unfinished_hosts(self, context))
-        self.succeeded = [host for host, _ in planned_hosts(self.plan) if host not in self.unfinished]
+        finished = self.working - self.unfinished
+        self.succeeded = [host for host, _ in planned_hosts(self.plan) if host in finished]
         if self.history is not None:
             self.history.concluded(self.unfinished)
 

@@ -8,23 +8,26 @@ from typing import TYPE_CHECKING, cast
 from pyplay.ledger.revisions import has_revision, save_revision
 from pyplay.ledger.runs import amend
 from pyplay.plan.model.steps import HostStatus
-from pyplay.planning.controller.apply.progress import ApplyFeature, Returning, Supplied
+from pyplay.planning.controller.apply.progress import ApplyFeature, Supplied
 from pyplay.planning.controller.apply.removals import BatchPrune, Removals
-from pyplay.recording.controller.revisions import expire_revisions, rollback_command
-from pyplay.removal.api import Remover
+from pyplay.recording.controller.releases import rollback_command
+from pyplay.recording.controller.revisions import expire_revisions
+from pyplay.removal.api import EARLY, LATE, Remover, Reverts, Slot, run_in_order
 from pyplay.run.history.findings import ROLLBACK, Finding
 from pyplay.run.stack_names import playbook_name
+from pyplay.scheduler.bystanders import WithoutHosts
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from pyplay.language.playbook.model import Task
-    from pyplay.ledger.model import Key
     from pyplay.ledger.runs import RunRecord
-    from pyplay.removal.api import Reverts
+    from pyplay.plan.model.removals import Removal
+    from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 # ruff: noqa: D102  # `ApplyFeature` and `Observer` document the hooks
 
@@ -39,10 +42,11 @@ class Revisions(ApplyFeature):
         request, basis = apply.project.request, apply.plan.ledger
         fields = {
             "selection": {name: getattr(request, name) for name in _SELECTION if getattr(request, name)} or None,
-            "incomplete": sorted(apply.plan.hosts),
+            "incomplete": sorted(apply.working),
         }
-        if isinstance(source, Returning):
-            target = source.target
+        if isinstance(source, Reverts):
+            target = source.share.target
+            fields["takes_back"] = [run.name for run in source.subject.taken_runs]
             fields |= {"revision": target.revision, "commit": target.commit, "rolls_back_to": target.name}
             amend(ledger, self.recording.run, **fields)
         elif source is not None:
@@ -69,20 +73,28 @@ class Revisions(ApplyFeature):
         apply, hosts = self.apply, self.apply.plan.hosts
         if apply.source is None:
             return
-        incomplete = set(hosts).difference(apply.succeeded)
-        if isinstance(apply.source, Returning):
+        incomplete, returned = apply.working.difference(apply.succeeded), None
+        if isinstance(apply.source, Reverts):
             incomplete |= apply.unreverted
-            self._tell_status(apply.source.target)
+            share, affected = apply.source.share, apply.source.holding.roles.affected
+            returned = sorted(share.unaffected | affected.difference(incomplete, apply.plan.unreached))
+            self._tell_status(share.target)
         # A host that was down all along says nothing about the revision.
         succeeded = bool(apply.succeeded) and all(hosts[host].status is HostStatus.UNREACHABLE for host in incomplete)
-        amend(self.recording.ledger, self.recording.run, incomplete=sorted(incomplete) or None, succeeded=succeeded)
+        amend(
+            self.recording.ledger,
+            self.recording.run,
+            incomplete=sorted(incomplete) or None,
+            succeeded=succeeded,
+            returned=returned,
+        )
 
     def _tell_status(self, target: RunRecord) -> None:
         project, history = self.apply.project, self.apply.history
         if history is None:
             return
         for path in project.request.playbooks:
-            for host in self.recording.recorder.seen:
+            for host in self.apply.working.intersection(self.recording.recorder.seen):
                 finding = Finding(
                     *playbook_name(project, path), host, str(project.identities.of(host)), ROLLBACK, "", 0
                 )
@@ -90,11 +102,15 @@ class Revisions(ApplyFeature):
 
 
 class RollbackRemovals(Removals):
-    """Makes the reverts of a rollback, in place of a prune."""
+    """Makes the reverts of a rollback, in place of a prune, and then compares the hosts with their goals."""
 
     @property
     def _reverts(self) -> Reverts:
-        return cast("Returning", self.apply.source).reverts
+        return cast("Reverts", self.apply.source)
+
+    def begin(self) -> None:
+        run_in_order(self.apply.project)
+        self.recording.recorder.ledger_view.holding = self._reverts.holding
 
     def observing(self, observer: Observer) -> Observer:
         apply = self.apply
@@ -102,33 +118,44 @@ class RollbackRemovals(Removals):
             apply.project, apply.console, self.recording.ledger, apply.guard, self._reverts.entry_after
         )
         self._pruner.is_rollback = True
-        self._batches = _BatchReverts(observer, apply, self._pruner, self.recording)
-        self._batches.late = self._reverts.late
-        return self._batches
+        batches = _BatchReverts(observer, apply, self._pruner, self.recording)
+        return WithoutHosts(batches, self._reverts.holding.roles.omitted)
 
     def end(self) -> None:
         super().end()
-        self.apply.unreverted = self._pruner.hosts_that_missed(self.apply.plan.orphans.removals)
-        for line in self._reverts.remaining:
-            self._pruner.print_line(line)
+        apply = self.apply
+        apply.unreverted = self._pruner.hosts_that_missed(apply.plan.orphans.removals)
+        if apply.code != INTERRUPTED and not apply.guard.locked_out:
+            for line in self._reverts.verify(self._pruner, self.recording.run):
+                self._pruner.print_line(line)
 
 
 class _BatchReverts(BatchPrune):
-    """Makes the reverts of a batch after its `pre_tasks`. Their handlers run with those of the revision's tasks."""
-
-    late: set[Key]
+    """Makes each revert of a batch in its slot. Their handlers run with those of the revision's tasks."""
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
     ) -> None:
         self._observer.meta_reached(iterator, task, hosts, handlers)
         batch = self._progress.batch
-        if batch and task in (batch.play.flush_points[0], batch.play.flush_points[2]):
-            is_last = task is batch.play.flush_points[2]
-            planned = (each for host in hosts for each in self._removals[batch.play.address, host])
-            due = [each for each in planned if (each.key in self.late) == is_last]
-            if due and set(hosts).issuperset(batch.live):  # under the strategy `free`, others may be in a task
-                self._prune(batch, due)
+        if batch and task in batch.play.flush_points:
+            latest = (EARLY, LATE - 1, LATE)[batch.play.flush_points.index(task)]
+            self._revert(batch, hosts, lambda slot: slot.position <= latest)
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        if batch := self._progress.batch:  # the task may be sent to its hosts in turns, but none has it yet
+            self._revert(batch, list(batch.live), lambda slot: slot.task == task.address)
+        return self._observer.rounds(iterator, task, rounds)
+
+    def _revert(self, batch: Batch, hosts: Sequence[str], is_due: Callable[[Slot], bool]) -> None:
+        slots = cast("Reverts", self._progress.source).slots
+        due: list[Removal] = []
+        for host in hosts:
+            waiting = self._removals[batch.play.address, host]
+            due += (each for each in waiting if is_due(slots[each.key]))
+            waiting[:] = [each for each in waiting if not is_due(slots[each.key])]
+        if due:
+            self._prune(batch, due)
 
     def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
         return self._progress.pending.fails_at_removed(iterator, task, result)

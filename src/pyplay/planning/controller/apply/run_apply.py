@@ -19,7 +19,7 @@ from pyplay.plan.snapshot.replay import Replay
 from pyplay.planning.controller.apply import features
 from pyplay.planning.controller.apply.apply_observer import ApplyObserver
 from pyplay.planning.controller.apply.baselines import take_baselines
-from pyplay.planning.controller.apply.progress import ApplyFeature, ApplyProgress, Returning, Supplied
+from pyplay.planning.controller.apply.progress import ApplyFeature, ApplyProgress, Supplied
 from pyplay.planning.controller.apply.removals import Removals, hosts_to_retry, hosts_with_removals
 from pyplay.planning.controller.apply.revisions import Revisions, RollbackRemovals
 from pyplay.planning.controller.apply.stale_plan import record_apply
@@ -27,7 +27,7 @@ from pyplay.planning.controller.apply.summary import write_summary
 from pyplay.planning.worker.apply.apply_mode import ApplyMode
 from pyplay.recording.controller.pending_work import loads_among
 from pyplay.recording.worker.task_reads import ReadLoggingMode
-from pyplay.removal.api import FAILED
+from pyplay.removal.api import FAILED, Reverts
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -70,7 +70,7 @@ def apply_plan(
     locks: Locks | None = None,
     inputs: str,
     fingerprint: str = "",
-    source: Supplied | Returning | None = None,
+    source: Supplied | Reverts | None = None,
 ) -> int:
     """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does.
 
@@ -107,13 +107,17 @@ def _announce_to_history(console: Console, plan: Plan, options: ApplyOptions) ->
 
 def _conclude_history(apply: ApplyProgress) -> None:
     """Record that the hosts with removals have succeeded, unless a removal has failed."""
-    if apply.history is not None and apply.has_run_all_tasks and apply.code != INTERRUPTED:
+    if apply.history is None or apply.code == INTERRUPTED:
+        return
+    if apply.has_run_all_tasks:
         apply.history.attempts.release()
+    elif isinstance(apply.source, Reverts):  # its hosts are reverted in their own batches
+        apply.history.attempts.release(except_on=apply.unreverted)
 
 
 def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[ApplyFeature]:
     """Connect the ledger's recorder and the `FEATURES` to `apply`, and return the features after they have begun."""
-    removals = RollbackRemovals if isinstance(apply.source, Returning) else Removals
+    removals = RollbackRemovals if isinstance(apply.source, Reverts) else Removals
     attached = [(removals if feature is Removals else feature)(apply, recording) for feature in FEATURES]
     apply.observer.changed_variables.awaited_sources = recording.awaited_sources
     recorder = recording.recorder
@@ -190,4 +194,4 @@ def _end_pending_work(apply: ApplyProgress) -> None:
     # A handler that includes tasks is pending until they have all run, which is certain only after a success.
     if apply.has_run_all_tasks:
         apply.pending.end_includes(host for host in apply.plan.hosts if host not in apply.retried)
-    apply.pending.end(finished=apply.plan.hosts if apply.is_whole_run else (), keeping_handlers=apply.retried)
+    apply.pending.end(finished=apply.working if apply.is_whole_run else (), keeping_handlers=apply.retried)

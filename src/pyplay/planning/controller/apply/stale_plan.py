@@ -55,7 +55,7 @@ class EarlyLocks(ExitStack):
 
     def take(self, project: Project) -> None:
         """Lock the hosts of the project's plays until the `with` block ends. Raises LedgerError and InventoryError."""
-        if uses_ledger(project):
+        if uses_ledger(project) and self.locks is None:
             ledger = self.enter_context(closing(open_ledger(project)))
             check_key(ledger)
             if self._operation == "apply":  # before the hosts are probed, and approval is asked for

@@ -70,6 +70,7 @@ from pyplay.report.shown import one_line
 from pyplay.run.history.pending_work import stored_form
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.runs import run_playbooks
+from pyplay.scheduler.bystanders import WithoutHosts
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -80,14 +81,17 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Call, Step
     from pyplay.planning.controller.predict.guards import Guards
+    from pyplay.recording.worker.holding import Holding
     from pyplay.run.console import Console
     from pyplay.run.history.pending_work import PendingWork
     from pyplay.run.project import Project
     from pyplay.scheduler.run import LoadedPlaybook
 
 
-def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:
-    """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
+def make_plan(
+    project: Project, console: Console, playbooks: Sequence[LoadedPlaybook], holding: Holding | None = None
+) -> Plan:
+    """Probe the hosts and return the plan. A rollback has a `holding`. Raises AuthorError and KeyboardInterrupt."""
     # report errors in users' resource declarations before any host is contacted
     own_declarations(project.all_directories)
     check_options(project)
@@ -95,7 +99,7 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
     if uses_ledger(project) or asks_for_ledger:
         with closing(open_ledger(project)) as ledger:
-            return _LedgerPlanning(project, console, ledger).make_plan(playbooks)
+            return _LedgerPlanning(project, console, ledger, holding).make_plan(playbooks)
     handlers, _ = _pending_work(project, None, "")
     plan = _run_planning(project, console, playbooks, None, handlers)
     return with_secret_diffs_marked(plan, project.secret_files, None)
@@ -127,7 +131,7 @@ def _run_planning(
 
     `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
     """
-    builder = PlanBuilder()
+    builder, holding = PlanBuilder(), tracker and tracker.ledger_view.holding
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
         closing(ForecastLog(file.name)) as journal,
@@ -143,7 +147,7 @@ def _run_planning(
             playbooks,
             project.caller.zygote,
             mode=partial(plan_mode, file.name, tracker and tracker.ledger_view, only_shown=project.request.only_shown),
-            observer=pending,
+            observer=WithoutHosts(pending, holding.roles.omitted) if holding else pending,
             observing=tracker.observing if tracker else nullcontext,
         )
         if exit_code == INTERRUPTED:
@@ -184,12 +188,13 @@ class _LedgerPlanning:
     - the versions of the ledger's entries, which the apply checks to detect a stale plan.
     """
 
-    def __init__(self, project: Project, console: Console, ledger: Ledger) -> None:
+    def __init__(self, project: Project, console: Console, ledger: Ledger, holding: Holding | None) -> None:
         self._project = project
         self._console = console
         self._ledger = ledger
         self._stack = stack_of(project)
         self._view = LedgerView(ledger, self._stack, records=False, trusts=project.request.no_refresh)
+        self._view.holding = holding
         self._machines = MachineTracker(self._view, project.reads)
 
     def make_plan(self, playbooks: Sequence[LoadedPlaybook]) -> Plan:
@@ -253,6 +258,9 @@ class _LedgerPlanning:
         """Run the playbooks with the pending work of earlier runs. Return the plan, and the guards of its actions."""
         project, ledger = self._project, self._ledger
         handlers, other_work = _pending_work(project, ledger, self._stack)
+        if holding := self._view.holding:  # the work of other hosts stays pending
+            handlers = {host: work for host, work in handlers.items() if host in holding.roles.affected}
+            other_work = {host: work for host, work in other_work.items() if host in holding.roles.affected}
         self._view.loads = loads_among(other_work)
         # Signatures tell which steps are standing. They are of no use if there is no earlier apply to compare with, and
         # the plan is `only_shown`, that is, neither saved nor applied.

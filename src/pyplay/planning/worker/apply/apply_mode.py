@@ -25,6 +25,7 @@ from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.worker.apply.unplanned import PlanExemption, read_in_apply
 from pyplay.planning.worker.observe.overlaps import Overlaps
 from pyplay.planning.worker.observe.task_watch import TaskWatch
+from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.contract.comparison import ComparisonRound
 from pyplay.tasks.contract.uncertainty import UncheckedRound
 from pyplay.tasks.run_mode import RunMode, RunnableTask
@@ -115,6 +116,8 @@ class ApplyMode(RunMode):
         """Return a run of `task` on `host` that is checked against the plan."""
         if (comparison := self._comparisons.pop((host, task.id), None)) is not None:
             return ComparisonRun(TaskRun(context, task, host), comparison, self._comparison_terms)
+        if self.ledger_view and self.ledger_view.holding:
+            task = self.ledger_view.holding.task_for(context, task, host, contacts_host=contacts_host(task))
         exemption = self._exemption_of(task, host)
         if task.attempt is not None and not exemption.granted:  # no earlier attempt has come as far as this task
             task = replace(task, attempt=replace(task.attempt, is_repeated=False))

@@ -96,6 +96,8 @@ class PlanMode(RunMode):
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
         """Return the run that plans `task` on `host`."""
+        if self.ledger_view and self.ledger_view.holding:
+            task = self.ledger_view.holding.task_for(context, task, host, contacts_host=contacts_host(task))
         return self._planned(self.ledger_view, context, task, host, gate)
 
     def _planned(

@@ -75,6 +75,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.remote import TaskRemote
 
 
+_REVERTS = "the reverts"
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 
 
@@ -170,6 +171,7 @@ class ItemProbe:
     def action_options(self, templar: Templar, asked: ActionOptions) -> ActionOptions:
         """Force check mode, except for a read-only task that no change precedes."""
         task = self._item.task
+        self._add_reverts()
         # `always_checks`: the real run uses check mode, too. `background` is set for a task with `async`.
         always_checks, _, background = self.recorder.note_options(templar, asked)
         may_run = is_marked_read_only(task, templar, self._item.context.settings) or self._is_needed_read()
@@ -178,6 +180,13 @@ class ItemProbe:
         diff = flag(templar, task.diff, "diff", default=True) and not self._item.outcome.private
         # An async job is probed in the foreground.
         return ActionOptions(check_mode=not really_runs, diff=diff, background=None)
+
+    def _add_reverts(self) -> None:
+        """In a rollback, add to the forecast what is reverted before this item."""
+        view = self.recorder.ledger_view
+        if view and view.holding and (reverts := tuple(view.holding.reverts_before(self._item, self.machine))):
+            marks = (OPAQUE,) if any(each.opaque for each in reverts) else ()
+            self.journal.add(self.machine(), Effect(task=_REVERTS, resources=reverts, expected=reverts, marks=marks))
 
     def _is_needed_read(self) -> bool:
         """Whether the item is a command that only reads, and whose result later tasks may use.

@@ -1,0 +1,192 @@
+"""What some runs have changed in all, and the state that each resource had before them. That is a rollback's goal."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.language.playbook.action_table import DATA
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.model import ACTION
+from pyplay.ledger.moves import move_change
+from pyplay.ledger.resources.kept import INTERIM
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Change
+from pyplay.ledger.runs import moves_since
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+
+
+class Goal(NamedTuple):
+    """The changes of one resource, oldest first, each with its undo data."""
+
+    records: Sequence[ChangeRecord]
+    undo_data: Sequence[JsonObject]
+
+    @property
+    def key(self) -> Key:
+        """The resource."""
+        return self.records[0].entry.key
+
+    @property
+    def claim(self) -> Claim:
+        """The claim of the task that made the first change."""
+        return self.records[0].entry.claims[0]
+
+    @property
+    def earlier_claim(self) -> Claim | None:
+        """The claim that the same module had on the resource before, if any."""
+        previous = self.records[0].previous
+        claims = previous.claims if previous else ()
+        return next((claim for claim in claims if claim.module == self.claim.module), None)
+
+    @property
+    def is_interim(self) -> bool:
+        """Whether the first change has found what an earlier task of its own run had left, such as a command."""
+        return INTERIM in self.undo_data[0]
+
+    @property
+    def state(self) -> Attributes | None:
+        """The attributes before the runs, or None if the resource did not exist."""
+        first = self.records[0]
+        return first.previous.attributes if self.is_interim and first.previous else first.before
+
+    @property
+    def altered(self) -> set[str]:
+        """The attributes of `state` that the runs have left with other values."""
+        after = self.records[-1].entry.attributes
+        return {name for name, value in (self.state or {}).items() if after is None or after.get(name, value) != value}
+
+    @property
+    def is_visible(self) -> bool:
+        """Whether the attributes show the change. They do not for a database's password, or the files of an archive."""
+        is_unknown = self.is_interim and not self.records[0].previous
+        if is_unknown or self.claim.module == DATA or kind_of(self.key.kind).saves_nothing or _is_edit(self.key):
+            return False
+        return bool(self.altered) or (self.state is None) != (self.records[-1].entry.attributes is None)
+
+    @property
+    def is_change(self) -> bool:
+        """Whether the resource differs from before. A task that only repeats itself, as `touch` does, leaves none."""
+        earlier = self.earlier_claim
+        is_repeated = earlier is not None and earlier.arguments == self.records[-1].entry.claims[0].arguments
+        return self.is_visible or kind_of(self.key.kind).saves_nothing or not is_repeated
+
+    def is_met_by(self, actual: Attributes | None) -> bool:
+        """Whether a resource with the attributes `actual` is as it was before the runs."""
+        state = self.state
+        if state is None or actual is None:
+            return state is actual
+        return all(actual.get(name, state[name]) == state[name] for name in self.altered)
+
+
+class NetChanges:
+    """The changes that each run in `hosts_by_run` has made for the hosts that are given there.
+
+    Attributes:
+        records: Their records in order, without those that were undone, or that another run has since overwritten.
+        entries: What the ledger has now in the scopes of their resources.
+        undone: The claims of the changes that the ledger no longer has, as after an undo.
+        actions: The entries of their actions, such as commands.
+        goals: The resources that they have changed, and not changed back.
+        transient: The resources that one of them has changed and changed back, as a drain does.
+        superseded: Those of `goals` that another run has changed since.
+    """
+
+    def __init__(self, ledger: Ledger, hosts_by_run: Mapping[str, Collection[str]]) -> None:
+        records = [each for run in sorted(hosts_by_run) for each in _records_of(ledger, run, hosts_by_run[run])]
+        changes = [each for each in records if each.change is not Change.NONE and not each.observation]
+        scopes = {each.entry.key.scope for each in changes}
+        self.entries = entries = {key: entry for scope in scopes for key, entry in ledger.entries(scope).items()}
+        chains = _chains(changes, entries, hosts_by_run)
+        current = {id(each) for chain in chains.values() for each in chain}
+        dropped = {id(each) for each in changes} - current
+        self.records = [each for each in records if id(each) not in dropped]
+        missing = (each for each in changes if each.entry.key not in entries and each.entry.attributes is not None)
+        self.undone = [each.entry.claims[0] for each in (*missing, *(each for each in changes if id(each) in dropped))]
+        self.actions = [each.entry for each in records if each.entry.key.kind == ACTION]
+
+        by_run: defaultdict[str, list[ChangeRecord]] = defaultdict(list)
+        for change in changes:
+            by_run[change.entry.run].append(change)
+        unchanged = _changed_back(each for each in changes if id(each) in current)
+        self.transient = unchanged.union(*map(_changed_back, by_run.values()))
+        self.goals = {
+            key: Goal(chain, [json.loads(ledger.content(each.kept) or "{}") if each.kept else {} for each in chain])
+            for key, chain in chains.items()
+            if key not in unchanged
+        }
+        self.superseded = {
+            key
+            for key in self.goals.keys() & entries.keys() - self.transient
+            if _is_by_other_run(entries[key], chains[key][-1], hosts_by_run)
+        }
+
+    @property
+    def changed_hosts(self) -> set[str]:
+        """The hosts for which a resource differs from before."""
+        return {each.entry.claims[0].host for goal in self.goals.values() if goal.is_change for each in goal.records}
+
+
+def _records_of(ledger: Ledger, run: str, hosts: Collection[str]) -> Iterator[ChangeRecord]:
+    moves = moves_since(ledger, run) if hosts else ()
+    for record in ledger.changes(run) if hosts else ():
+        record = move_change(record, moves)  # noqa: PLW2901
+        if (claims := record.entry.last_claims) and claims[0].host in hosts:
+            yield record
+
+
+def _chains(
+    changes: Iterable[ChangeRecord], entries: Mapping[Key, LedgerEntry], runs: Collection[str]
+) -> dict[Key, list[ChangeRecord]]:
+    """Return the `changes` of each resource that are not undone, and that follow its last change by another run."""
+    chains: dict[Key, list[ChangeRecord]] = {}
+    for change in changes:
+        key = change.entry.key
+        is_undone = key in entries and entries[key].run < change.entry.run
+        if is_undone:
+            continue
+        chain = chains.setdefault(key, [])
+        if chain and change.previous and _is_by_other_run(change.previous, chain[-1], runs):
+            chain.clear()
+        chain.append(change)
+    return chains
+
+
+def _is_by_other_run(entry: LedgerEntry, earlier: ChangeRecord, runs: Collection[str]) -> bool:
+    return entry.run > earlier.entry.run and entry.run not in runs
+
+
+def _changed_back(changes: Iterable[ChangeRecord]) -> set[Key]:
+    """Return the resources that are left as they were. One host's edits of a file may also cancel each other."""
+    by_key: defaultdict[Key, list[ChangeRecord]] = defaultdict(list)
+    by_file: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)
+    for change in changes:
+        key = change.entry.key
+        by_key[key].append(change)
+        if key.kind == "part":
+            by_file[key.scope, key.id.file, change.entry.claims[0].host].append(change)
+    keys = {key for key, own in by_key.items() if len(own) > 1 and _is_same(own[0].before, own[-1].entry.attributes)}
+    for edits in by_file.values():
+        before = Counter(dumps(each.before) for each in edits)
+        if len(edits) > 1 and before == Counter(dumps(each.entry.attributes) for each in edits):
+            keys.update(each.entry.key for each in edits)
+    return keys
+
+
+def _is_same(before: Attributes | None, after: Attributes | None) -> bool:
+    if before is None or after is None:
+        return before is after
+    return bool(before) and all(after.get(name, value) == value for name, value in before.items())
+
+
+def _is_edit(key: Key) -> bool:
+    """Whether `key` is a change that cannot be found again in its file, as that of `replace`."""
+    return key.kind == "part" and key.identity.partition("#")[2].startswith("edit:")

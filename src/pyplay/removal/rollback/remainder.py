@@ -1,0 +1,98 @@
+"""Name what a rollback leaves of the runs that it takes back. Any such line makes it exit with 2."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.removal.common.dispositions import describe
+from pyplay.removal.execute.reading import read_states
+from pyplay.report.shown import join_names
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.plan.model.removals import Removal
+    from pyplay.recording.controller.net_changes import Goal
+    from pyplay.removal.execute.remover import Remover
+    from pyplay.removal.rollback.planned import Planned
+
+
+def remaining_lines(left: Iterable[tuple[Claim, str]], heading: str = "Not rolled back") -> Iterator[str]:
+    """Yield a line for each name in `left`, with all hosts whose claims have it."""
+    hosts: defaultdict[str, set[str]] = defaultdict(set)
+    for claim, name in left:
+        hosts[name].add(claim.host if claim.machine in ("", "localhost") else claim.machine)
+    return (f"{heading} on {join_names(sorted(own))}: {name}." for name, own in hosts.items())
+
+
+def named(goal: Goal) -> tuple[Claim, str]:
+    """Return the item of `remaining_lines` for the resource of `goal`."""
+    return goal.claim, describe(goal.records[-1].entry)
+
+
+def is_by_product(goal: Goal) -> bool:
+    """Whether the resource has only come along with another one, as a new user's home does. It may stay."""
+    return goal.state is None and goal.claim.implied and bool(goal.claim.along) and not goal.claim.is_of_member
+
+
+def unrecorded(goals: Iterable[Goal], planned: Planned) -> Iterator[tuple[Claim, str]]:
+    """Yield the trees in which the runs have changed or deleted files of which the ledger has no record."""
+    for goal in goals:
+        if (goal.state or {}).get("type") != "directory":
+            continue
+        claim, name = named(goal)
+        changed = {each for record in goal.records for each in record.entry.claims[0].watched}
+        repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
+        options = {option for use in repeated for option, value in (use.step.arguments or {}).items() if value}
+        is_set_again = changed & {"owner", "group", "mode"} <= options if options else False
+        if any("loss" in each or ("recursive" in each and not is_set_again) for each in goal.undo_data):
+            yield claim, f"the contents of {name}"
+
+
+def missing_handlers(removals: Iterable[Removal]) -> Iterator[tuple[Claim, str]]:
+    """Yield each handler that has loaded a reverted resource, and that the revision lacks."""
+    for removal in removals:
+        for name in removal.notifications.unnotified if removal.changes else ():
+            yield removal.claim, f"what the handler '{name}' loaded, because the revision lacks that handler"
+
+
+def unmet_goals(
+    remover: Remover, goals: Sequence[Goal], planned: Planned, restored: Collection[Key], run: str
+) -> Iterator[Goal]:
+    """Read the hosts after the rollback `run`, and yield those of `goals` that they do not meet.
+
+    The hosts have confirmed the reverts of the resources in `restored`.
+    """
+    scopes = {goal.key.scope for goal in goals}
+    entries = {key: entry for scope in scopes for key, entry in remover.ledger.entries(scope).items()}
+    visible = {goal.key: _reading_claim(goal, entries) for goal in goals if goal.is_visible}
+    states = read_states(remover, visible)
+    created = {goal.key.scope for goal in goals if goal.state is None and goal.key in restored}
+    for goal in goals:
+        if goal.key not in states:
+            is_met = goal.key in restored or (not goal.is_visible and _is_set_again(goal, entries, planned, run))
+        elif states[goal.key] is None and goal.key in restored and goal.records[0].previous is None:
+            is_met = goal.key.scope in created or goal.state is None  # it has gone with the package that brought it
+        else:
+            is_met = planned.is_met(goal, states[goal.key])
+        if not is_met:
+            yield goal
+
+
+def _reading_claim(goal: Goal, entries: Mapping[Key, LedgerEntry]) -> Claim:
+    claims = entries[goal.key].claims if goal.key in entries else ()
+    return claims[-1] if claims else goal.claim
+
+
+def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: Planned, run: str) -> bool:
+    """Whether a resource whose state cannot be read has got the arguments again that it had before."""
+    earlier, entry = goal.earlier_claim, entries.get(goal.key)
+    if not planned.uses_of(goal) or goal.key in planned.held:
+        return False
+    if earlier is None or entry is None or goal.key not in planned.uses:
+        return True
+    is_unpacked = entry.run == run or not kind_of(goal.key.kind).saves_nothing
+    return is_unpacked and any(claim.arguments == earlier.arguments for claim in entry.claims)

@@ -1,0 +1,56 @@
+"""Divide a rollback by revision. Hosts may differ in their last good apply, as after one with `--limit`."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.language.playbook.action_table import traits_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.recording.controller.releases import Subject
+
+
+class Share(NamedTuple):
+    """The part of a rollback that the revision of `target` makes.
+
+    Attributes:
+        affected: The hosts that it changes.
+        elsewhere: The affected hosts of the other shares.
+        unaffected: The hosts that have nothing to take back.
+        without_target: The affected hosts that have had no good apply.
+        free: The hosts and stable addresses of tasks that may change whatever they manage.
+    """
+
+    target: RunRecord
+    affected: frozenset[str]
+    elsewhere: frozenset[str]
+    unaffected: frozenset[str]
+    without_target: frozenset[str]
+    free: Collection[tuple[str, str]]
+
+
+def shares_of(subject: Subject, free: Collection[tuple[str, str]]) -> list[Share]:
+    """Return the shares of the rollback of `subject`. There are none if no host has had a good apply before it."""
+    changes = subject.changes(subject.hosts)
+    targets = subject.targets(changes)
+    if not targets:
+        return []
+    # The arguments of a `script` do not show that it was edited. If nothing else differs, any action may have.
+    scripts = (each for each in changes.actions if traits_of(each.claims[0].action).name == "script")
+    affected = subject.affected_hosts(changes, targets).union(host for host, _ in free)
+    affected.update(each.claims[0].host for each in (scripts if affected else changes.actions))
+    newest = max(targets.values(), key=lambda run: run.name)
+    runs = {run.revision: run for run in sorted(targets.values(), key=lambda run: run.name)}
+    by_revision: defaultdict[str, set[str]] = defaultdict(set)
+    in_order = dict.fromkeys([*(goal.claim.host for goal in changes.goals.values()), *sorted(affected)])
+    for host in (host for host in in_order if host in affected):
+        by_revision[targets.get(host, newest).revision].add(host)
+    unaffected, without_target = frozenset(subject.hosts - affected), frozenset(affected - targets.keys())
+    return [
+        Share(runs[revision], frozenset(hosts), frozenset(affected - hosts), unaffected, without_target, free)
+        for revision, hosts in (by_revision or {newest.revision: set[str]()}).items()
+    ]
