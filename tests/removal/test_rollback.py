@@ -183,12 +183,13 @@ def test_each_environment_returns_to_its_own_options(site, is_named):
     assert site.files == {"a": "a 1", "b": "b 2"}
 
 
-def test_no_host_gets_a_revision_that_only_a_canary_had(site):
+def test_each_host_returns_to_its_own_last_revision(site):
     site.apply("one")
     site.apply("two", "--limit", "a")
     site.apply("three")
     site.rollback()
-    assert site.files == everywhere("one")
+    assert site.files == everywhere("one") | {"a": "two"}
+    assert [line for line in site.log if "restart" in line] == ["restart a two", "restart b one", "restart c one"]
 
 
 def test_a_host_with_another_good_revision_is_left_alone(site):
@@ -265,7 +266,7 @@ def test_another_job_needs_only_the_key_and_the_ledger(site, tmp_path, place):
     shutil.rmtree(site.run.root)
     site.run.root, before = job, sorted(job.rglob("*"))
     site.rollback(V="3")
-    assert site.files == everywhere("one 1 -") | {"a": "one 1 new"}
+    assert site.files == everywhere("one 1 -") | {"a": "one 1 old"}
     assert sorted(job.rglob("*")) == before
 
 

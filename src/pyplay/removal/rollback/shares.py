@@ -37,14 +37,16 @@ def shares_of(subject: Subject, free: Collection[tuple[str, str]]) -> list[Share
     """Return the shares of the rollback of `subject`. There are none if no host has had a good apply before it."""
     changes = subject.changes(subject.hosts)
     targets = subject.targets(changes)
-    if not targets:
+    newest = max(targets.values(), key=lambda run: run.name, default=subject.named)
+    if newest is None:
         return []
     # The arguments of a `script` do not show that it was edited. If nothing else differs, any action may have.
     scripts = (each for each in changes.actions if traits_of(each.claims[0].action).name == "script")
     affected = subject.affected_hosts(changes, targets).union(host for host, _ in free)
     affected.update(each.claims[0].host for each in (scripts if affected else changes.actions))
-    newest = max(targets.values(), key=lambda run: run.name)
-    runs = {run.revision: run for run in sorted(targets.values(), key=lambda run: run.name)}
+    if subject.named and not affected:
+        affected = subject.hosts
+    runs = {run.revision: run for run in sorted((newest, *targets.values()), key=lambda run: run.name)}
     by_revision: defaultdict[str, set[str]] = defaultdict(set)
     in_order = dict.fromkeys([*(goal.claim.host for goal in changes.goals.values()), *sorted(affected)])
     for host in (host for host in in_order if host in affected):

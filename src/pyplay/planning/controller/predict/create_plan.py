@@ -291,7 +291,9 @@ class _LedgerPlanning:
         previous = {rollout.play: rollout for rollout in latest_rollouts(self._ledger, self._stack)}
         mask = self._project.secrets.mask
         plays = tuple(play._replace(previous=previous.get(mask(play.rollout.play))) for play in plan.overview.plays)
-        actions = ChangedActions(self._project, plan, guards, AppliedActions(self._ledger, self._stack, mask))
+        working = self._view.holding.roles.affected if self._view.holding else plan.hosts
+        compared = replace(plan, hosts={name: host for name, host in plan.hosts.items() if name in working})
+        actions = ChangedActions(self._project, compared, guards, AppliedActions(self._ledger, self._stack, mask))
         moved = actions.moved()
         dropped = actions.dropped(moved)
         overview = replace(plan.overview, plays=plays, moved_actions=tuple(moved), dropped_actions=tuple(dropped))
