@@ -9,74 +9,19 @@ firewall is a command that loads the rules if they have changed.
 A second generator draws a fleet: several plays with `serial` and failure limits, on hosts that fail at random steps.
 """
 
-import base64
 import json
 import os
 import random
 import re
-import tarfile
 from contextlib import closing
 
 import pytest
+from drawn_tasks import KINDS, THEIRS, draw, draw_renames, edited, pack, state_of, task
 from ledger_rows import ledger_at
 from seeds import seeds
 
-KINDS = ("copy", "mode", "directory", "link", "line", "setting", "block", "replace", "key", "archive", "absent", "big")
 LOAD = {"name": "Load", "shell": "cd $HOME/..; cat host/rules* >loaded", "when": "rules is changed"}
-THEIRS = {
-    "old0": "zero\n", "old1": "one", "old2": "", "gone0": "x", "gone1": "y", "gone2": "z" * 1_100_000,
-    "conf": "# top\na0=old\nword0 word1\nother\nword2\na1=old\n# end", "tool0": "a", "tool1": "b", "tool2": "c",
-}  # fmt: skip
 NAMED = re.compile(r"^ +[-~+/]+ (?:path|archive) (\S+?),? .*\n(?: {8}.*\n)*? {8}.*cannot be undone", re.MULTILINE)
-
-
-def task(kind, place, items, value):
-    """Return a task that loops over `items`. `place` chooses between the host's own files and new ones."""
-    top = "{{ playbook_dir }}/host/"
-    file = top + ("old{{ item }}", "new{{ item }}")[place]
-    text = {"path": top + ("conf", "made/for/lines")[place], "create": True}
-    key = base64.b64encode(b"\0\0\0\x0bssh-ed25519\0\0\0 " + bytes(32)).decode()[:-1]
-    arguments = {
-        "copy": {"copy": {"dest": file, "content": f"text {value}\n", "mode": f"06{value}0"}},
-        "mode": {"file": {"path": top + "tool{{ item }}", "mode": f"07{value}5"}},
-        "directory": {"file": {"path": top + "made/in{{ item }}/deep", "state": "directory", "mode": f"07{value}0"}},
-        "link": {"file": {"path": top + "link{{ item }}", "src": f"tool{value}", "state": "link", "follow": False}},
-        "line": {"lineinfile": text | {"line": f"line {{{{ item }}}} {value}", "insertbefore": "other"}},
-        "setting": {"lineinfile": text | {"regexp": "^a{{ item }}=", "line": f"a{{{{ item }}}}={value}"}},
-        "block": {"blockinfile": text | {"marker": "# {mark} {{ item }}", "block": f"same\nblock {value}"}},
-        "replace": {"replace": {"path": top + "conf", "regexp": "word{{ item }}", "replace": f"other{value}"}},
-        "key": {
-            "known_hosts": {
-                "path": top + "known",
-                "name": "h{{ item }}",
-                "key": f"h{{{{ item }}}} ssh-ed25519 {key}{value}",
-            }
-        },
-        "archive": {"unarchive": {"src": "tree{{ item }}.tar", "dest": top}},
-        "release": {"unarchive": {"src": f"app{{{{ item }}}}.{value}.tar", "dest": top}},
-        "rules": {
-            "copy": {"dest": top + "rules{{ item }}", "content": f"{{{{ item }}}}: {value}\n"},
-            "register": "rules",
-        },
-        "absent": {"file": {"path": top + ("gone{{ item }}", "empty{{ item }}")[place], "state": "absent"}},
-        "big": {"copy": {"dest": top + "big{{ item }}", "content": f"{{{{ '{value}' * 600000 * item }}}}"}},
-    }[kind]
-    return arguments | {"loop": items, "notify": "Restart"}
-
-
-def draw(rng):
-    return {"place": rng.randrange(2), "items": rng.sample(range(3), rng.randint(1, 3)), "value": rng.randrange(3)}
-
-
-def edited(rng, tasks):
-    """Return `tasks`, of which some are deleted, renamed or changed, with new ones."""
-    result = {}
-    for name, options in tasks.items():
-        edit = rng.choice(["keep", "delete", "delete", "rename", "empty", *options])
-        changes = {"items": []} if edit == "empty" else {edit: draw(rng)[edit]} if edit in options else {}
-        if edit != "delete":
-            result[name + " again" * (edit == "rename")] = options | changes
-    return result | {kind: draw(rng) for kind in rng.sample(KINDS, 2) if kind not in tasks}
 
 
 def draw_lasting(rng):
@@ -90,11 +35,6 @@ def draw_lasting(rng):
         if edit not in ("none", "delete"):
             later[kind] = second if edit == "add" else first | {edit: second[edit]}
     return earlier, later
-
-
-def draw_renames(rng):
-    """Return the edits that give all tasks new addresses, or their loop items new places."""
-    return {name for name in ("play", "file", "parameter", "order") if rng.random() < 0.3}
 
 
 def project(tasks, renames):
@@ -123,24 +63,6 @@ def managed(root):
         str(entry.shown): (entry.ownership, {(claim.claimant, claim.present, claim.watched) for claim in entry.claims})
         for entry in entries
     }
-
-
-def pack(root):
-    """Write the archives. Each release of an application has a file of its own, and one that all of them have."""
-    for number in range(3):
-        with tarfile.open(root / f"tree{number}.tar", "w") as archive:
-            archive.add(root / "tree", f"tree{number}")
-        for value in range(3):
-            with tarfile.open(root / f"app{number}.{value}.tar", "w") as archive:
-                archive.add(root / f"release{value}", f"app{number}")
-
-
-def state_of(directory):
-    def describe(path):
-        content = path.readlink() if path.is_symlink() else path.is_file() and hash(path.read_bytes())
-        return path.lstat().st_mode, path.lstat().st_uid, content
-
-    return {str(path.relative_to(directory)): describe(path) for path in directory.rglob("*")}
 
 
 @pytest.mark.parametrize("seed", seeds([*range(8), 850082, 850120, 9420025, 9420190], 200))
@@ -309,56 +231,3 @@ def test_a_rolling_undo_leaves_the_fleet_as_it_was(pyplay, seed):
     assert (state(), drained) == (before, set())
     rows = json.loads(pyplay("status", "--json").out)["rows"]
     assert not [row for row in rows if row["pending_handlers"]]
-
-
-def lines_of(host):
-    files = (path for path in map(host.joinpath, ("conf", "made/for/lines", "known")) if path.exists())
-    return {str(path.relative_to(host)): (path.stat().st_mode, sorted(path.read_text().splitlines())) for path in files}
-
-
-BREAK = {"name": "Break", "command": "false", "changed_when": False}
-MIGRATE = {"name": "Migrate", "command": "true"}
-
-
-@pytest.mark.parametrize("seed", seeds([*range(6), 80001, 80008], 200))
-def test_a_rollback_leaves_the_host_as_the_earlier_revision_did(pyplay, seed):
-    def apply(tasks, *options, renames=(), last=None):
-        files = project(tasks, renames)
-        files["site.yml"] = json.dumps([json.loads(files["site.yml"])[0] | {"tasks": [last] if last else []}])
-        pyplay.write(files)
-        done = pyplay("apply", "--auto-approve", *options, "site.yml")
-        assert done.code == (2 if last == BREAK else 0), done
-
-    rng, host = random.Random(f"rollback {seed}"), pyplay.root / "host"
-    pyplay.write({f"host/{name}": text for name, text in THEIRS.items()} | {"tree/sub/a": "a", "tree/b": "b"})
-    for number in range(3):
-        (host / f"empty{number}").mkdir(0o710)
-        pyplay.write({f"release{number}/main": "x" * number})
-    pack(pyplay.root)
-    tasks = {kind: draw(rng) for kind in rng.sample(KINDS, 5)}
-    apply(tasks)
-    good, earlier = re.findall(r"\d{8}-\d{6}-\w+", pyplay("runs", "applied").out)[0], state_of(host)
-    lines, options = lines_of(host), [rng.choice([(), ("--prune", "--max-prune=0")]) for _ in range(rng.choice([1, 2]))]
-    endings = [rng.choice([None, None, BREAK, MIGRATE]) for _ in options]
-    for each, last in zip(options, endings, strict=True):
-        tasks = edited(rng, tasks)
-        apply(tasks, *each, renames=draw_renames(rng), last=last)
-    between = state_of(host)
-    pyplay.write({"tree/sub/a": "newer"})  # the checkout no longer has the earlier archives
-    pack(pyplay.root)
-
-    done = pyplay("rollback", good, "--auto-approve")
-    pyplay.write({"output": done.out + done.err})  # for whoever looks into a failure
-    after, named = state_of(host), re.findall(r"^Not rolled back on .*", done.out, re.MULTILINE)
-    differing = {name for name in earlier | after if earlier.get(name) != after.get(name)}
-    if any(options):  # the tasks make again what was pruned: a line at another place, a parent with another task's mode
-        differing -= {name for name, text in lines_of(host).items() if lines.get(name) == text}
-        differing -= {name for name in earlier.keys() & after.keys() if re.fullmatch(r"made(/in.)?", name)}
-    assert {name for name in differing if not any(f"{host}/{name}" in line for line in named)} == set(), done
-    assert done.code == (2 if named else 0), done
-    assert any("Migrate" in line for line in named) == (MIGRATE in endings), done
-    if after != between:
-        running = state_of(pyplay.root / "running")
-        emptied = {"made", "made/for", "made/for/lines", "known"}  # as in a prune, these go only after the handlers
-        assert {name: state for name, state in running.items() if name in after or name not in emptied} == after
-    assert (drift := pyplay("drift")).code == 0, drift.out
