@@ -3,7 +3,7 @@
 What another playbook changed since the release must stay. Each host is a directory, and its service is a handler that
 copies the directory. Every fourth example keeps its ledger and its history in PostgreSQL.
 
-A failure shows the history and the output of the last command. To repeat it, select its seed, as in `-k '[3]'`; a seed
+A failure shows the history and the output of the last command. To repeat it, select its seed, as in `-k '[11]'`; a seed
 from a search also needs that search's PYPLAY_SEED. The test's directory keeps the output of all commands in `output`.
 """
 
@@ -187,7 +187,7 @@ class Team:
 
 
 @pytest.mark.needs("git")
-@pytest.mark.parametrize("seed", seeds(range(8), 100))
+@pytest.mark.parametrize("seed", seeds([0, 11, 18, 20, 35, 57, 85, 99], 100))
 def test_a_rollback_leaves_the_hosts_as_they_were_before_the_release(pyplay, seed):
     history = History(seed)
     with postgres.server() if seed % 4 == 3 else nullcontext("") as url:
