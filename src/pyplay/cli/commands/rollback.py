@@ -1,4 +1,4 @@
-"""`pyplay rollback`: apply the last good revision again."""
+"""`pyplay rollback`: take back the newest release."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ _OPTIONS = (
 @o.shared(_OPTIONS, WORKSPACE, LOCK, LOCKOUT, o.LIMIT, o.FORKS, o.CONNECTION, o.BECOME_PASSWORDS, o.VAULT, o.COMMON)
 @click.argument("run", metavar="[RUN]", required=False)
 def command(*, run: str | None, **params: Any) -> int:
-    """Apply an earlier revision again, and revert what newer ones added.
+    """Take back the newest release, and nothing else.
 
-    RUN is the id of the apply to return to, or its start or end. The default is the last revision that succeeded before
-    the current one. Its files and options come from the ledger, so the checkout is neither needed nor changed.
+    RUN is the apply to return to: its id, the start or end of that, or its git commit. The files and options of the
+    earlier revision come from the ledger, so the checkout is neither needed nor changed.
     """
     from pyplay.commands.rollback import rollback  # noqa: PLC0415  # --help needs none of it
 

@@ -1,0 +1,239 @@
+"""A rollback reaches the state that the ledger has from before the release, and changes nothing else."""
+
+import json
+import subprocess
+
+import pytest
+from rollbacks import CANARY, Site, everywhere
+
+pytestmark = pytest.mark.long
+ONE_HOST = ("--limit", "a")
+
+
+@pytest.fixture
+def site(tmp_path):
+    return Site(tmp_path)
+
+
+def tasks(*lines):
+    return "\n        ".join(f"- {line}" for line in lines)
+
+
+def test_a_file_that_a_partial_apply_removed_does_not_return(site):
+    keys = tasks('{name: Keys, copy: {dest: "{{ f }}.{{ item }}", content: k}, loop: "{{ keys }}", tags: users}')
+    site.apply("one", *ONE_HOST, "-e", '{"keys": ["alice", "bob"]}', more=keys)
+    site.apply("one", *ONE_HOST, "-e", '{"keys": ["bob"]}', "--tags", "users", "--prune", more=keys)
+    site.apply("two", *ONE_HOST, "-e", '{"keys": ["bob"]}', more=keys)
+    said = site.rollback().out
+    assert site.files == {"a": "one", "a.bob": "k"}
+    assert f"Held as it is on a: path {site.top}/a.alice." in said
+
+
+def test_a_failed_release_returns_to_the_partial_apply_before_it(site):
+    deploy = tasks('{name: Deploy, shell: "echo {{ v }} >{{ f }}.app", changed_when: false, tags: deploy}')
+    site.apply("one", "-e", "v=1.0", more=deploy)
+    site.apply("one", "-e", "v=1.1", "--tags", "deploy", more=deploy)
+    site.apply("one", "-e", "v=1.3 broken_on=a", more=deploy, code=2)
+    site.rollback()
+    assert site.files == everywhere("one") | {f"{host}.app": "1.1\n" for host in "abc"}
+    assert site.log == ["drain a 1", "enable a"]
+
+
+def test_an_unaffected_host_keeps_its_values_and_is_not_drained(site):
+    more = tasks(
+        '{name: Id, command: "echo id-{{ inventory_hostname }}", register: id}',
+        '{name: Peers, copy: {dest: "{{ f }}.peers", content: "{{ ansible_play_hosts | join }}'
+        " {{ hostvars.a.id.stdout }} {{ v if inventory_hostname == 'b' else 0 }}\"}}",
+    )
+    site.apply("one", "-e", "v=1", more=more)
+    site.apply("one", "-e", "v=2", more=more)
+    said = site.rollback().out
+    assert (site.files["b.peers"], site.log) == ("abc id-a 1", ["drain b 1", "enable b"])
+    assert "no longer runs" not in said
+
+
+def test_an_unaffected_host_that_is_down_stops_nothing(site):
+    login = "ansible_connection: \"{{ 'ssh' if lookup('pipe', 'cat ' ~ top ~ '/../down') else 'local' }}\"\n"
+    site.run.write({"host_vars/a.yml": login + "ansible_host: 127.0.0.1\nansible_port: 1\n", "../down": ""})
+    site.apply("one", more=tasks("{ping: }"))
+    site.apply("{{ 'two' if inventory_hostname == 'b' else 'one' }}", more=tasks("{ping: }"))
+    site.run.write({"../down": "yes"})
+    site.rollback()
+    assert site.files == everywhere("one")
+
+
+def test_a_file_that_the_controller_builds_is_restored_in_the_place_of_its_task(site):
+    more = tasks(
+        "{name: Build, command: cp source built, delegate_to: localhost, changed_when: false}",
+        '{name: Before, shell: "cat {{ f }}.app >>{{ top }}/log || true", changed_when: false}',
+        '{name: Send, copy: {src: built, dest: "{{ f }}.app"}, register: sent, notify: Restart}',
+        '{name: After, shell: "cat {{ f }}.app >>{{ top }}/log", when: sent is changed}',
+    )
+    for word in ("good", "bad"):
+        site.run.write({"source": f"{word}\n"})
+        site.apply("one", *ONE_HOST, more=more)
+    site.rollback()
+    assert site.log == ["drain a 1", "bad", "good", "restart a one", "enable a"]
+    assert site.run("drift").code == 0
+
+
+def test_what_a_command_of_the_release_wrote_is_no_goal(site):
+    more = tasks(
+        '{name: Install, shell: "echo default >{{ f }}.conf"}',
+        '{name: Settings, copy: {dest: "{{ f }}.conf", content: "{{ v }}"}}',
+    )
+    for version in "12":
+        site.apply("one", *ONE_HOST, "-e", f"v={version}", more=more)
+    site.rollback()
+    assert site.files["a.conf"] == "1"
+
+
+def test_a_manual_edit_from_before_the_release_returns(site):
+    site.apply("one", *ONE_HOST)
+    (site.top / "a").write_text("hot-fix")
+    site.apply("two", *ONE_HOST)
+    site.rollback()
+    assert (site.files, site.log) == ({"a": "hot-fix"}, ["drain a 0", "restart a hot-fix", "enable a"])
+
+
+def test_a_link_returns_to_the_release_that_is_named_after_its_time(site):
+    more = tasks(
+        "{set_fact: {stamp: \"{{ lookup('pipe', 'cat ' ~ top ~ '/../clock') }}\"}}",
+        '{name: Release, file: {path: "{{ top }}/../releases/{{ stamp }}", state: directory}}',
+        '{name: Code, copy: {dest: "{{ top }}/../releases/{{ stamp }}/code", content: "{{ v }}"}}',
+        '{name: Switch, file: {src: "releases/{{ stamp }}", dest: "{{ top }}/../current", state: link}}',
+    )
+    for number in "12":
+        site.run.write({"../clock": number})
+        site.apply("one", *ONE_HOST, "-e", f"v={number}", more=more)
+    site.run.write({"../clock": "3"})
+    site.rollback()
+    assert ((site.top.parent / "current").readlink().name, (site.top.parent / "releases/2").exists()) == ("1", False)
+
+
+@pytest.mark.parametrize(
+    ("good", "bad", "name"),
+    [
+        ("{name: Migrate, command: echo 1}", "{name: Migrate, command: echo 2}", "the task 'Migrate'"),
+        (
+            '{file: {path: "{{ top }}/../tree", mode: "0755"}}',
+            '{file: {path: "{{ top }}/../tree", mode: "0700", recurse: true}}',
+            "the contents of path",
+        ),
+    ],
+)
+def test_what_has_no_record_is_named(site, good, bad, name):
+    site.run.write({"../tree/leaf": "x"})
+    for task in (good, bad):
+        site.apply("one", *ONE_HOST, more=tasks(task))
+    assert f"Not rolled back on a: {name}" in site.rollback(code=2).out
+
+
+def test_a_resource_that_a_command_changes_again_is_found_by_the_last_reading(site):
+    site.run.write({"../spoil": ""})
+    spoil = tasks('{name: Spoil, shell: "! test -s {{ top }}/../spoil || echo spoilt >{{ f }}", changed_when: false}')
+    for text in ("one", "two"):
+        site.apply(text, *ONE_HOST, more=spoil)
+    site.run.write({"../spoil": "yes"})
+    assert site.run("rollback", "--check").code == 0
+    assert f"Not rolled back on a: path {site.top}/a." in site.rollback(code=2).out
+
+
+def test_a_copy_goes_if_its_source_is_intact(site):
+    site.apply("one", *ONE_HOST)
+    site.apply("one", *ONE_HOST, more=tasks('{copy: {src: "{{ f }}", dest: "{{ f }}.copy", remote_src: true}}'))
+    site.rollback()
+    assert site.files == {"a": "one"}
+
+
+def test_a_rejected_apply_protects_the_live_release_without_the_history(site):
+    site.run.environ["PYPLAY_HISTORY"] = "false"
+    good = site.apply("one", *ONE_HOST)
+    site.apply("two", *ONE_HOST)
+    site.apply("three", more=tasks("{comand: 'true'}"), code=4)
+    assert f"pyplay rollback {good}" in site.rollback(code=5).err
+    assert site.files == {"a": "two"}
+
+
+def test_after_a_regular_run_the_run_must_be_named(site):
+    good = site.apply("one", *ONE_HOST)
+    site.apply("one", *ONE_HOST, "-e", '{"extras": ["x"]}')
+    site.run.write({"app.j2": "by hand"})
+    assert site.run("site.yml", *ONE_HOST).code == 0
+    regular = json.loads(site.run("runs", "--json").out)[0]["id"]
+    assert f"the regular run {regular} has changed a" in site.rollback(code=5).err
+    site.rollback(good)
+    assert site.files == {"a": "one"}
+
+
+@pytest.mark.needs("git")
+def test_a_commit_names_its_apply(site):
+    def git(*words):
+        identity = ("-c", "user.name=n", "-c", "user.email=n@example.org")
+        subprocess.run(["git", *identity, *words], cwd=site.run.root, env=site.run.environ, check=True)
+
+    git("init", "-q")
+    for text in ("one", "two", "three"):
+        site.run.write({"app.j2": text})
+        git("add", "app.j2")
+        git("commit", "-qm", text)
+        last = site.apply(text, *ONE_HOST)
+    assert last in site.rollback("HEAD~2").err
+    assert site.files == {"a": "one"}
+
+
+def test_a_renamed_host_is_reached_by_its_new_name(site):
+    site.run.write({"host_vars/a.yml": "word: own\n"})
+    more = tasks('{name: Word, copy: {dest: "{{ top }}/word", content: "{{ word }} {{ v }}"}}')
+    site.apply("one", *ONE_HOST, "-e", json.dumps({"v": 1, "f": f"{site.top}/a"}), more=more)
+    assert site.run("ledger", "mv", "host:a", "host:new").code == 0
+    (site.run.root / "host_vars/a.yml").rename(site.run.root / "host_vars/new.yml")
+    site.run.write({"hosts": "new" + (site.run.root / "hosts").read_text()[1:]})
+    site.apply("two", "--limit", "new", "-e", json.dumps({"v": 2, "f": f"{site.top}/a"}), more=more)
+    site.rollback(code=2)  # the commands of the drain have the host's name
+    assert (site.files, site.log[-1]) == ({"a": "one", "word": "own 1"}, "enable new")
+
+
+def test_the_newest_connection_variables_are_used(site):
+    for name, text in (("old", "one"), ("new", "two")):
+        (site.top.parent / name).symlink_to("/bin/sh")
+        site.run.write({"host_vars/a.yml": f"ansible_shell_executable: {site.top.parent}/{name}\n"})
+        site.apply(text, *ONE_HOST)
+    (site.top.parent / "old").unlink()
+    site.rollback()
+    assert site.files == {"a": "one"}
+
+
+def test_the_preview_starts_with_the_secret_that_returns_after_a_rekey(site):
+    site.run.environ["ANSIBLE_VAULT_PASSWORD_FILE"] = str(site.top.parent / "password")
+    for text, password in ((CANARY, "first"), (CANARY[::-1], "second")):
+        site.run.write({"../password": password, "group_vars/all.yml": f"token: {text}\n"})
+        assert site.run("vault", "encrypt", "group_vars/all.yml").code == 0
+        site.apply("{{ token }}", *ONE_HOST)
+    done = site.rollback("--diff")
+    assert done.out.startswith(f"Returns on a: any earlier secret in path {site.top}/a.")
+    assert "needs an earlier vault password" in done.err
+    assert (site.files, CANARY in done.out + done.err) == ({"a": CANARY}, False)
+
+
+def test_an_unrelated_revert_leaves_the_plan_decided(site):
+    more = tasks(
+        '{stat: {path: "{{ top }}/../marker"}, register: marker}',
+        '{name: Guarded, copy: {dest: "{{ f }}-guarded", content: "{{ v }}"}, when: not marker.stat.exists}',
+    )
+    quiet = "- {hosts: a, gather_facts: false, vars: {f: '{{ top }}/a'}, tasks: [TASKS]}"
+    steps = more.replace("\n        - ", ", ").removeprefix("- ")
+    for version, added in ((1, ""), (2, ', {copy: {dest: "{{ f }}.added", content: x}}')):
+        site.run.write({"site.yml": quiet.replace("TASKS", steps + added)})
+        assert site.run("apply", "site.yml", "--auto-approve", "-e", f"v={version}").code == 0
+    assert "Plan for 1 host: 1 to update. Reverts: 1 to remove." in site.run("rollback", "--check").out
+
+
+def test_status_names_only_the_host_that_is_down(site):
+    login = "ansible_connection: \"{{ 'ssh' if lookup('pipe', 'cat ' ~ top ~ '/../down') else 'local' }}\"\n"
+    site.run.write({"host_vars/c.yml": login + "ansible_host: 127.0.0.1\nansible_port: 1\n", "../down": ""})
+    site.apply("one")
+    site.apply("two", "-e", '{"extras": ["x"]}')
+    site.run.write({"../down": "yes"})
+    site.rollback(code=4)
+    assert site.run("status", "--state", "problem", "--format", "names").out.split() == ["c"]
