@@ -20,10 +20,13 @@ def tasks(*lines):
 
 
 def test_a_file_that_a_partial_apply_removed_does_not_return(site):
-    keys = tasks('{name: Keys, copy: {dest: "{{ f }}.{{ item }}", content: k}, loop: "{{ keys }}", tags: users}')
-    site.apply("one", *ONE_HOST, "-e", '{"keys": ["alice", "bob"]}', more=keys)
-    site.apply("one", *ONE_HOST, "-e", '{"keys": ["bob"]}', "--tags", "users", "--prune", more=keys)
-    site.apply("two", *ONE_HOST, "-e", '{"keys": ["bob"]}', more=keys)
+    keys = tasks(
+        "{name: Keys, copy: {dest: \"{{ f }}.{{ item }}\", content: k}, loop: \"{{ ['alice', 'bob'] | difference(left) }}\"}",
+        '{name: Leavers, file: {path: "{{ f }}.{{ item }}", state: absent}, loop: "{{ left }}", tags: users}',
+    )
+    site.apply("one", *ONE_HOST, "-e", '{"left": []}', more=keys)
+    site.apply("one", *ONE_HOST, "-e", '{"left": ["alice"]}', "--tags", "users", more=keys)
+    site.apply("two", *ONE_HOST, "-e", '{"left": ["alice"]}', more=keys)
     said = site.rollback().out
     assert site.files == {"a": "one", "a.bob": "k"}
     assert f"Held as it is on a: path {site.top}/a.alice." in said
@@ -190,7 +193,7 @@ def test_a_renamed_host_is_reached_by_its_new_name(site):
     (site.run.root / "host_vars/a.yml").rename(site.run.root / "host_vars/new.yml")
     site.run.write({"hosts": "new" + (site.run.root / "hosts").read_text()[1:]})
     site.apply("two", "--limit", "new", "-e", json.dumps({"v": 2, "f": f"{site.top}/a"}), more=more)
-    site.rollback(code=2)  # the commands of the drain have the host's name
+    site.rollback()
     assert (site.files, site.log[-1]) == ({"a": "one", "word": "own 1"}, "enable new")
 
 

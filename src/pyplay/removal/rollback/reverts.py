@@ -98,7 +98,7 @@ class Reverts:
         changed = [each for each in changes.records if each.change is not Change.NONE or each.is_removal]
         claims = (each.entry.claims[0] for each in changed)
         plays = [play.address for play in project.loader.plays.values()]
-        added = [goal for goal in self._goals.values() if _is_added(goal) and goal.key not in self._transient]
+        added = [goal for goal in self._goals.values() if _may_fail_its_task(goal) and goal.key not in self._transient]
         self._assumed = {goal.key for goal in added}
         self.holding = Holding(
             ledger=self._ledger,
@@ -368,11 +368,11 @@ def _by_host(reverts: Iterable[tuple[Goal, str]]) -> dict[str, list[Revert]]:
     return dict(by_host)
 
 
-def _is_added(goal: Goal) -> bool:
-    """Whether the runs have set something that no task set before, or have changed the type of a path."""
+def _may_fail_its_task(goal: Goal) -> bool:
+    """Whether the revision's task, if it has one, may fail unless the resource is reverted first, as at a downgrade."""
     earlier, now = goal.earlier_claim, goal.records[-1].entry.attributes or {}
     has_other_type = goal.state is not None and now.get("type", goal.state.get("type")) != goal.state.get("type")
-    return earlier is None or has_other_type
+    return earlier is None or has_other_type or goal.key.kind == "package"
 
 
 def _is_rewritten(goal: Goal) -> bool:
