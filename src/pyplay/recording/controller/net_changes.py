@@ -70,6 +70,10 @@ class Goal(NamedTuple):
         is_unknown = self.is_interim and not self.records[0].previous
         if is_unknown or self.claim.module == DATA or kind_of(self.key.kind).saves_nothing or _is_edit(self.key):
             return False
+        return self._has_other_attributes
+
+    @property
+    def _has_other_attributes(self) -> bool:
         return bool(self.altered) or (self.state is None) != (self.records[-1].entry.attributes is None)
 
     @property
@@ -77,7 +81,7 @@ class Goal(NamedTuple):
         """Whether the resource differs from before. A task that only repeats itself, as `touch` does, leaves none."""
         earlier = self.earlier_claim
         is_repeated = earlier is not None and earlier.arguments == self.records[-1].entry.claims[0].arguments
-        return self.is_visible or kind_of(self.key.kind).saves_nothing or not is_repeated
+        return self._has_other_attributes or kind_of(self.key.kind).saves_nothing or not is_repeated
 
     def is_met_by(self, actual: Attributes | None) -> bool:
         """Whether a resource with the attributes `actual` is as it was before the runs."""
