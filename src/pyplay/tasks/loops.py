@@ -13,15 +13,12 @@ from pyplay.base.source import limits
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.read_log import logged
 from pyplay.base.source.reads import is_data
-from pyplay.base.source.shapes import is_list
 from pyplay.base.source.text import SourceMap, TemplateKey, origin_of
 from pyplay.language.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.language.playbook.keywords import PARALLEL_VARIABLE
 from pyplay.language.playbook.model import LoopControl
-from pyplay.language.templating import field_reads
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.character_loops import are_characters_of_list, characters_warning
-from pyplay.language.templating.effects import effects_by_name
 from pyplay.language.templating.lazy import LazyMap
 from pyplay.language.templating.old_forms import OldSigns
 from pyplay.language.templating.omit import OMIT
@@ -182,7 +179,7 @@ def _with_rendered_keys(item: Any, templar: Templar) -> Any:
 def _mapping_terms(raw: Any, templar: Templar) -> Any:
     """Render the terms of `with_dict`. Keys that the user wrote stay trusted, so that templates in them still work."""
     lazy = templar.render(raw)
-    terms = templar.resolve_listing(lazy, field_reads.open_fields())
+    terms = templar.resolve_listing(lazy)
     return {key: terms[key] for key in lazy if key in terms} if isinstance(lazy, LazyMap) else terms
 
 
@@ -205,11 +202,8 @@ def _shadowing_warnings(loop_var: str, templar: Templar) -> list[str]:
 
 def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     raw_terms, name = task.loop, str(task.loop_with)
-    fields = field_reads.open_fields() if effects_by_name("lookup", name).passes_fields else None
-    resolve = templar.resolve_defined if _skips_undefined(name) else partial(templar.resolve_listing, fields=fields)
+    resolve = templar.resolve_defined if _skips_undefined(name) else templar.resolve_listing
     terms = _mapping_terms(raw_terms, templar) if task.loop_with == "dict" else resolve(raw_terms)
-    if fields:
-        field_reads.note_lookup_fields(fields, short_name(name), terms if is_list(terms) else [terms])
     if templar.environment.settings.gives_old_values:  # what is still text has stayed text in 2.16, too
         parsed_terms, was_parsed = terms, False
     elif isinstance(raw_terms, list) and isinstance(terms, list):
@@ -245,7 +239,7 @@ def _parse_if_literal(raw: Any, value: Any) -> Any:
 
 
 def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
-    items = templar.resolve_listing(task.loop, field_reads.open_fields())
+    items = templar.resolve_listing(task.loop)
     if isinstance(items, (list, tuple, Placeholder)):
         return list(cast("Any", items))  # during planning, this raises for a list that is not known yet
     parsed = _parse_literal(items) if isinstance(items, str) else None

@@ -11,7 +11,7 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable
 
 T = TypeVar("T")
 
@@ -48,23 +48,11 @@ class Read(NamedTuple):
     source: str = ""
 
 
-Fields = dict[Any, set[Read]]
-OTHER_USES: Part = ("option", "")
-"""The part for fields that are used outside any other, as in `become_user` or a template file."""
-
-
 class ReadLog:
-    """Collects the reads of each part.
-
-    Attributes:
-        fields: By key, the reads that have only filled the values of mappings. See `language.templating.field_reads`.
-        listing: The ids of those sets in `parts` from which such reads are set aside.
-    """
+    """Collects the reads of each part."""
 
     def __init__(self) -> None:
         self.parts: dict[Part, set[Read]] = {}
-        self.fields: Fields = {}
-        self.listing: set[int] = set()
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`, and add what it reads to `part`, also if it raises."""
@@ -106,11 +94,3 @@ def note(kind: str, name: str, source: str = "") -> None:
     """Add a read to the part that is being evaluated."""
     if (reads := READS.get()) is not None:
         reads.add(Read(kind, str.__str__(name), str.__str__(source)))
-
-
-def note_fields(keys: Iterable[Any]) -> None:
-    """Add the reads that were set aside for the fields with these `keys` to the part that now uses them."""
-    if (log := LOG.get()) is not None and log.fields:
-        if (reads := READS.get()) is None:
-            reads = log.parts.setdefault(OTHER_USES, set())
-        reads.update(*(log.fields.get(key, ()) for key in keys))

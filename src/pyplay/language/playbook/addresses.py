@@ -138,11 +138,6 @@ def file_step(path: str, directory: str) -> str:
     return os.path.relpath(path, directory) if inside.startswith(os.sep) else inside
 
 
-def key_field(item: Container[Any]) -> str:
-    """Return the name of the field that holds the key of the mapping `item`, if it has one."""
-    return next((name for name in ("name", "key") if name in item), "item")
-
-
 def loop_key(label: Any, directory: str = "") -> str:
     """Return the `[key]` suffix of a loop item's address.
 
@@ -153,7 +148,7 @@ def loop_key(label: Any, directory: str = "") -> str:
     The key is never a digest of the whole item, which may contain time stamps that change between runs.
     """
     if is_map(label):
-        label = label.get(key_field(label))
+        label = label.get(next((name for name in ("name", "key") if name in label), "item"))
     key = str(label) if isinstance(label, str | int | float) else ""
     if directory:
         key = key.removeprefix(directory + os.sep)

@@ -48,8 +48,6 @@ class Effects(NamedTuple):
         logs_reads: It tells `base.source.read_log` what it reads. Otherwise a prune takes that for the host's state.
         passes_values: The lookup returns values unchanged, so a secret term does not make all results secret.
         passes_unknowns: The lookup's terms may hold a plan's unknown values, because it does not look at them.
-        passes_fields: It hands on the values of mappings; see `field_reads`.
-        merges: It goes through whole mappings, but drops nothing because of a field unless it gets an `attribute`.
     """
 
     reads: Reads = Reads.NOTHING
@@ -58,8 +56,6 @@ class Effects(NamedTuple):
     logs_reads: bool = False
     passes_values: bool = False
     passes_unknowns: bool = False
-    passes_fields: bool = False
-    merges: bool = False
 
     @property
     def is_fixed(self) -> bool:
@@ -79,9 +75,6 @@ _ATTRIBUTE = "pyplay_effects"
 # Other projects' functions cannot carry a declaration, so theirs are here.
 _JINJA_MODULES = frozenset(
     {"jinja2.filters", "jinja2.tests", "markupsafe", "builtins", "operator", "_operator", "math"}
-)
-_JINJA_EFFECTS: dict[str, Effects] = dict.fromkeys(
-    ("list", "map", "reject", "rejectattr", "reverse", "select", "selectattr", "sort"), Effects(passes_fields=True)
 )
 _PLUGIN_EFFECTS: dict[str, Effects] = dict.fromkeys(
     (
@@ -122,7 +115,7 @@ def effects_of(name: str, function: object) -> Effects:
     if (declared := getattr(function, _ATTRIBUTE, None)) is not None:
         return declared
     if getattr(function, "__module__", None) in _JINJA_MODULES:
-        return _JINJA_EFFECTS.get(short_name(name), PURE)
+        return PURE
     return _PLUGIN_EFFECTS.get(name, UNDECLARED)
 
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, SupportsIndex, overload
 
-from pyplay.base.source.read_log import LOG, note_fields
 from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.templating.atoms import ATOMS
 
@@ -26,7 +25,7 @@ RAW_LIST: type[list[Any]] = list
 
 
 class LazyMap(dict[Any, Any]):
-    """A dict whose values are rendered on access. Each access is also a use of a field; see `field_reads`."""
+    """A dict whose values are rendered on access."""
 
     __slots__ = ("_key_origins", "_render")
     _render: Render
@@ -38,7 +37,6 @@ class LazyMap(dict[Any, Any]):
 
     def _render_all(self) -> dict[Any, Any]:
         """Render all values in place and return the dict itself."""
-        note_fields(RAW_MAP.keys(self))
         render = self._render
         for key, raw in RAW_MAP.items(self):  # replacing values does not disturb the iteration
             if type(raw) not in ATOMS:
@@ -47,13 +45,7 @@ class LazyMap(dict[Any, Any]):
                     RAW_MAP.__setitem__(self, key, value)
         return self
 
-    def __contains__(self, key: object) -> bool:
-        note_fields((key,))  # its value might have been `omit`
-        return RAW_MAP.__contains__(self, key)
-
     def __getitem__(self, key: Any) -> Any:
-        if LOG.get() is not None:  # saves a call in a plain run
-            note_fields((key,))
         raw = RAW_MAP.__getitem__(self, key)
         value = self._render(raw)
         if value is not raw:
@@ -87,13 +79,11 @@ class LazyMap(dict[Any, Any]):
 
     def pop(self, key: Any, *default: Any) -> Any:
         """Remove `key` and return its rendered value."""
-        note_fields((key,))
         return self._render(RAW_MAP.pop(self, key, *default))
 
     def popitem(self) -> tuple[Any, Any]:
         """Remove the last key and return it with its rendered value."""
         key, raw = RAW_MAP.popitem(self)
-        note_fields((key,))
         return key, self._render(raw)
 
     def setdefault(self, key: Any, default: Any = None) -> Any:

@@ -36,13 +36,12 @@ from pyplay.language.templating.secrecy.short import is_from_vault, is_short
 from pyplay.language.templating.secrets import Derived
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import Undefined, UndefinedUse, deferred_error
-from pyplay.language.templating.values import UnstorableError, cache_for, defined_members, finish
+from pyplay.language.templating.values import KEEPS_OMIT, UnstorableError, defined_members, finish
 from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.base.source.read_log import Fields
     from pyplay.base.source.shapes import Variables
     from pyplay.language.templating.environment import TemplateEnvironment
     from pyplay.language.templating.rendering import Renderer
@@ -103,16 +102,15 @@ class Templar:
             text = "" if isinstance(value, jinja2.Undefined) else str(value)
             raise errors.template_error(error, text, origin_of(value), self) from error
 
-    def resolve_listing(self, value: object, fields: Fields | None) -> Any:
-        """Like `resolve`, for a loop's items. Reads of their values are set aside in `fields`; see `field_reads`."""
-        keeps_omit = self.environment.settings.gives_old_values
-        if fields is None and not keeps_omit:
+    def resolve_listing(self, value: object) -> Any:
+        """Like `resolve`, for a loop's items. Under `compat = 2.16`, their values that are `omit` are kept."""
+        if not self.environment.settings.gives_old_values:
             return self.resolve(value)
         try:
             lazy = (
                 self._render_template(value) if type(value) is Trusted and has_template(value) else self.render(value)
             )
-            return finish(lazy, cache_for(fields, keeps_omit=keeps_omit))
+            return finish(lazy, {KEEPS_OMIT: (None, None)})
         except jinja2.TemplateError as error:
             self._raise_error(error, value if isinstance(value, str) else "")
 

@@ -20,10 +20,8 @@ import jinja2
 from markupsafe import Markup
 
 from pyplay.base.source import limits
-from pyplay.base.source.read_log import READS
 from pyplay.base.source.text import Computed, TemplateKey, Trusted, Verbatim
 from pyplay.language.templating.atoms import ATOMS, AtomList, Placeholder
-from pyplay.language.templating.field_reads import set_aside
 from pyplay.language.templating.identity import IDENTITIES
 from pyplay.language.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.language.templating.old_forms import note_omitted, without_omitted
@@ -36,8 +34,6 @@ from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.base.source.read_log import Fields
-
     ConversionCache = dict[int, tuple[Any, Any]]
     Converter = Callable[[Any, ConversionCache | None], Any]
 
@@ -48,9 +44,7 @@ MET_UNDEFINED = -1
 """A key that `plain` adds to the cache when it meets an undefined member."""
 _FOR_TEXT = -2
 """A cache key that makes `finish` keep the pairs of `groupby` as tuples, which is how ansible-core prints them."""
-_FIELDS = -3
-"""The cache key of `cache_for`."""
-_KEEPS_OMIT = -4
+KEEPS_OMIT = -3
 """A cache key that makes `finish` keep a mapping's values that are `omit`, as `OMIT_TEXT`."""
 _FEW_PIECES = 1 << 20  # allowed however low the limit on characters is
 _VIEWS = (Iterator, range, KeysView, ValuesView, AbstractSet)
@@ -61,12 +55,6 @@ class UnstorableError(jinja2.TemplateRuntimeError):
 
     def __init__(self, value: object) -> None:
         super().__init__(f"the result is a {type(value).__name__}, which cannot be stored in a variable")
-
-
-def cache_for(fields: Fields | None, *, keeps_omit: bool = False) -> ConversionCache:
-    """Return an empty cache. With it, a conversion sets the reads of fields aside in `fields`; see `field_reads`."""
-    cache: ConversionCache = {_KEEPS_OMIT: (None, None)} if keeps_omit else {}
-    return cache if fields is None else cache | {_FIELDS: (None, fields)}
 
 
 def plain(value: Any, cache: ConversionCache | None = None) -> Any:
@@ -145,13 +133,6 @@ def _convert_items(value: dict[Any, Any], convert: Converter, cache: ConversionC
     if len(value) == 0:  # this also makes the variables that a plugin hands back list their names
         return []
     raws = list(RAW_MAP.values(value))  # before rendering, because aliases are identified by their raw objects
-    if _FIELDS in cache:
-        _, fields = cache[_FIELDS]
-        pairs = [(key, set_aside(fields, key, value.__getitem__, key)) for key in list(RAW_MAP.keys(value))]
-        return [
-            (key, set_aside(fields, key, _convert_once, raw, member, convert, cache))
-            for raw, (key, member) in zip(raws, pairs, strict=True)
-        ]
     return [
         (key, member if type(member) in ATOMS else _convert_once(raw, member, convert, cache))
         for raw, (key, member) in zip(raws, value.items(), strict=True)
@@ -179,12 +160,9 @@ def _convert_once(raw: Any, member: Any, convert: Converter, cache: ConversionCa
         raw = member  # two aliases of one YAML value have separate identities
     cached = cache.get(id(raw))  # pyright: ignore[reportUnknownArgumentType]  # any container
     if cached is not None:
-        (_, first_reads), converted = cached
-        if _FIELDS in cache and (reads := READS.get()) is not None:  # an alias may be in another field
-            reads |= first_reads
-        return converted
+        return cached[1]
     converted = convert(member, cache)
-    cache[id(raw)] = (raw, READS.get()), converted  # pyright: ignore[reportUnknownArgumentType]  # kept alive, so that its id is not reused
+    cache[id(raw)] = raw, converted  # pyright: ignore[reportUnknownArgumentType]  # kept alive, so that its id is not reused
     return converted
 
 
@@ -202,7 +180,7 @@ def finish(value: Any, cache: ConversionCache | None = None) -> Any:
         return str.__str__(value) if isinstance(value, Markup) else value
     if isinstance(value, dict):
         items = _convert_items(cast("dict[Any, Any]", value), finish, {} if cache is None else cache)
-        if cache and _KEEPS_OMIT in cache:
+        if cache and KEEPS_OMIT in cache:
             items = [(key, OMIT_TEXT if member is OMIT else member) for key, member in items]
         return _finish_pairs(items)
     if kind is AtomList:

@@ -126,6 +126,7 @@ class Outlook:
     Attributes:
         preview: The resources of an undecided step, or of one that writes unknown text, as they would change if it ran
             now. They are only displayed.
+        declared: All the resources that an undecided step would manage if it ran now. Empty if that is unknown.
         expected: What the step does if the host stays as it is now. None if that is unknown, or if `verdict` says it.
         assumed: `preview` or `expected` rests on the present value of something that an earlier step may change.
         is_outdated: The step uses a value that an earlier step is expected to change.
@@ -135,6 +136,7 @@ class Outlook:
     """
 
     preview: tuple[Resource, ...] = ()
+    declared: tuple[ResourceId, ...] = ()
     expected: Expectation | None = None
     assumed: bool = False
     is_outdated: bool = False

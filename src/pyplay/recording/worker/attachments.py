@@ -58,27 +58,24 @@ class TaskReads(NamedTuple):
           when: manage_sites
 
     Attributes:
-        deciding: The reads that may be why the task leaves a resource out: `sites`, and `manage_sites` if it is false.
-            Without a loop, also the reads that name its resource.
-        item_names: In a loop, the reads that name each item's resource: `conf_dir`. They are not `deciding`, since they
-            cannot be why an item is missing.
+        deciding: The reads that may be why the task leaves a resource out: `sites`, `conf_dir`, and `manage_sites` if
+            it is false.
+        guards: Those of them that a false condition has made.
         options: The reads of the other options that may go into the name of a resource: `flavor`.
         conditions: The reads of all its conditions, each with the digest of the condition.
         false_conditions: The digests of the conditions that were false, for the task or for an item.
-        item_keys: If the loop has a label, the keys that its items would have without it.
     """
 
     deciding: frozenset[Read] = frozenset()
-    item_names: frozenset[Read] = frozenset()
+    guards: frozenset[Read] = frozenset()
     options: frozenset[Read] = frozenset()
     conditions: frozenset[tuple[str, Read]] = frozenset()
     false_conditions: frozenset[str] = frozenset()
-    item_keys: frozenset[str] | None = None
 
     @property
     def all(self) -> frozenset[Read]:
         """All of these reads."""
-        return self.deciding.union(self.item_names, self.options, (read for _, read in self.conditions))
+        return self.deciding.union(self.options, (read for _, read in self.conditions))
 
 
 NO_READS = TaskReads()
@@ -112,6 +109,8 @@ class Attachments(NamedTuple):
         signatures: For a task in a plan with a ledger, those of its items that have one.
         unattributed: In an apply, the host and path of each file that changed while the task overlapped with others.
         watch_limits: In an apply, each host on which the list of changed files is incomplete, with the reason.
+        skipped_items: In a plan with a ledger, the key of each loop item that was skipped, or else a digest of it.
+        outside_results: In a plan with a ledger, the worker's new `OutsideCalls.results`.
     """
 
     steps: tuple[Step, ...] = ()
@@ -120,6 +119,8 @@ class Attachments(NamedTuple):
     signatures: tuple[Signature, ...] = ()
     unattributed: tuple[tuple[str, str], ...] = ()
     watch_limits: tuple[tuple[str, str], ...] = ()
+    skipped_items: tuple[str, ...] = ()
+    outside_results: tuple[tuple[str, str], ...] = ()
 
 
 def steps_of(result: TaskResult | ItemOutcome) -> tuple[Step, ...]:

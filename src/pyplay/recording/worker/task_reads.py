@@ -19,10 +19,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
 from pyplay.base.source.read_log import LOG, Part, Read, ReadLog
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import key_field, loop_key
-from pyplay.language.templating.atoms import Placeholder
 from pyplay.recording.worker.attachments import NO_READS, Attachments, TaskReads
 from pyplay.tasks.includes import INCLUDES
 from pyplay.tasks.run_mode import RunMode
@@ -48,7 +46,6 @@ _NAMING_OPTIONS = frozenset({
 """The options that say which resources a task manages."""
 _CONTENT_OPTIONS = frozenset({"comment", "content", "group", "mode", "owner", "password", "shell", "validate"})
 """The options that only say what a resource holds. An option in neither set may do either."""
-_LOOP = ("loop",)
 _RESULT_CONDITIONS = ("changed_when", "failed_when", "until")
 
 
@@ -83,7 +80,6 @@ class _LoggedTask(ReadLog):
         self._task = task
         self._false_conditions = set[Part]()
         self._lists = set[Part]()  # the options whose value is a list
-        self._item_keys: frozenset[str] | None = None
 
     def skipped(self) -> TaskResult | None:
         token = LOG.set(self)
@@ -103,36 +99,13 @@ class _LoggedTask(ReadLog):
                 LOG.set(outer)
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
-        says_which_resources = part == _LOOP or (part[0] == "option" and part[1] in _NAMING_OPTIONS)
-        # With `listing`, reads that only fill a field of a list's items go into `fields` instead. The log ends with
-        # the task, and so cannot follow the fields that other tasks get.
-        if says_which_resources and not self._sets_variables() and self._task.kind not in INCLUDES:
-            self.listing.add(id(self.parts.setdefault(part, set())))
         value = super().evaluate(part, function, *args)
-        self._note_value(part, value)
-        return value
-
-    def _sets_variables(self) -> bool:
-        traits = traits_of(self._task.resolved_action)
-        return traits.layer in ("set_facts", "include_vars") or traits.regroups
-
-    def _note_value(self, part: Part, value: Any) -> None:
-        """Note the values that can leave a resource out: a false condition, and a list such as `name: [git, jq]`.
-
-        For a loop with a label, also note the keys that its items would have without it.
-        """
-        keyword = part[0]
-        loop_control = self._task.loop_control
-        if part == _LOOP and self.fields:  # an item is known by its key, so that field decides which items there are
-            for item in value:
-                if is_map(item):
-                    self.parts[part].update(self.fields.get(key_field(item), ()))
-        if keyword == "when" and not value.holds:
+        # These values can leave a resource out: a false condition, and a list such as `name: [git, jq]`.
+        if part[0] == "when" and not value.holds:
             self._false_conditions.add(part)
-        elif keyword == "option" and is_list(value):
+        elif part[0] == "option" and is_list(value):
             self._lists.add(part)
-        elif keyword == "loop" and loop_control and loop_control.label is not None:
-            self._item_keys = frozenset(loop_key(item) for item in value if not isinstance(item, Placeholder))
+        return value
 
     def _with_reads(self, result: TaskResult) -> TaskResult:
         reads = self._summary(result)
@@ -157,24 +130,21 @@ class _LoggedTask(ReadLog):
                 conditions.update((_digest(part), read) for read in reads)
             if part in self._false_conditions:
                 by_field["deciding"] |= reads
+                by_field["guards"] |= reads
             elif not is_skipped_whole:
-                by_field[self._field_of(part, is_loop=result.looped)] |= reads
-        # A field that is used in another way than as content may name the resource of its item.
-        for reads in self.fields.values():
-            by_field["item_names"] |= reads & by_field["options"]
+                by_field[self._field_of(part)] |= reads
         return TaskReads(
             deciding=frozenset(by_field["deciding"]),
-            item_names=frozenset(by_field["item_names"]),
+            guards=frozenset(by_field["guards"]),
             options=frozenset(by_field["options"]),
             conditions=frozenset(conditions),
             false_conditions=frozenset(map(_digest, self._false_conditions)),
-            item_keys=self._item_keys,
         )
 
-    def _field_of(self, part: Part, *, is_loop: bool) -> str:
+    def _field_of(self, part: Part) -> str:
         """Return the field of `TaskReads` for `part`, which is not a false condition, or "" if it decides nothing."""
         traits = traits_of(self._task.resolved_action)
-        if self._sets_variables():
+        if traits.layer in ("set_facts", "include_vars") or traits.regroups:
             return "deciding"  # for the tasks that read its variables or groups
         keyword = part[0]
         if keyword == "when":
@@ -184,7 +154,7 @@ class _LoggedTask(ReadLog):
         _, option = part
         # The name of an archive or patch goes into its identity.
         if option in _NAMING_OPTIONS or (option == "src" and traits.name in ("unarchive", "patch", "synchronize")):
-            return "item_names" if is_loop else "deciding"  # an item's name cannot be why another item is missing
+            return "deciding"
         return "" if option in _CONTENT_OPTIONS else "options"
 
     def _loaded_files(self, result: TaskResult) -> Iterator[Read]:

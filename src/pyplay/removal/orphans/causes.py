@@ -85,7 +85,7 @@ class Causes:
             return "the host is no longer in the play"
         # The task is still there, but no longer asks for the resource.
         if reason is not Reason.TASK_IS_GONE:
-            return self._of_variable(entry, claim, scope) or _not_asked_for(claim)
+            return self._of_variable(entry, claim) or _not_asked_for(claim)
         if self._has_new_address(claim, scope):
             return _not_asked_for(claim)
         role = self._lost_role(claim)
@@ -129,7 +129,7 @@ class Causes:
             self._plays[prefix] = _PlayContents(roles, labels, role_tasks)
         return self._plays[prefix]
 
-    def _of_variable(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:
+    def _of_variable(self, entry: LedgerEntry, claim: Claim) -> str:
         """Return the cause if the task is as it was, and one variable alone has left the resource out. Else ""."""
         coverage = self._coverage
         record = coverage.records.of(entry, claim)
@@ -145,8 +145,8 @@ class Causes:
             is_decisive = evaluation.is_skipped or lists_packages
         elif isinstance(task.loop, str):
             # The resource may only have a new name, so its loop item must be gone, too.
-            item_keys = evaluation.reads.item_keys
-            is_decisive = evaluation.is_skipped or scope.owners.has_lost_its_item(claim, record, item_keys)
+            steps = coverage.steps_by_address(claim.host).get(claim.address, ())
+            is_decisive = evaluation.is_skipped or all(step.key != claim.item for step in steps)
         else:  # the list is written in the task, and a read record does not show edits of that
             is_decisive = False
         return _change_of(coverage.portable(read), record) if is_decisive else ""

@@ -9,8 +9,9 @@ One `PlanCoverage` serves all claims of a plan. It computes each answer on deman
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import Address, stable_address
@@ -26,14 +27,20 @@ from pyplay.removal.orphans.missing_inputs import InputComparison, MissingInputs
 from pyplay.removal.orphans.trace import entered_by
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.base.source.read_log import Read
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.recording.git import Git
     from pyplay.removal.execute.remover import Remover
+    from pyplay.removal.orphans.experiment import Experiment
     from pyplay.removal.orphans.loaded_tasks import LoadedTasks
+    from pyplay.removal.orphans.remaining_doubts import RemainingDoubts
     from pyplay.removal.orphans.trace import Evaluation, Trace
     from pyplay.removal.orphans.uncertain_tasks import TasksWithDoubts
+
+T = TypeVar("T")
 
 
 class PlanCoverage:
@@ -50,6 +57,7 @@ class PlanCoverage:
         # The rest are caches.
         self._missing_inputs: dict[tuple[ReadRecord | None, str], MissingInputs] = {}
         self._tasks_with_doubts: dict[MissingInputs, TasksWithDoubts] = {}
+        self._remaining_doubts: dict[tuple[MissingInputs, frozenset[Evaluation]], RemainingDoubts] = {}
         self._digests: dict[str, str] = {}  # of the tasks, by address
         self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
         self._existing: dict[str, dict[ResourceId, list[tuple[str, Resource]]]] = {}  # by host
@@ -86,16 +94,37 @@ class PlanCoverage:
         """
         from pyplay.removal.orphans.uncertain_tasks import TasksWithDoubts  # noqa: PLC0415  # only if there may be orphans
 
-        remover = self._remover
+        missing_inputs = self._missing(record, sources)
+        if missing_inputs not in self._tasks_with_doubts:
+            self._tasks_with_doubts[missing_inputs] = self._created(TasksWithDoubts, missing_inputs)
+        return self._tasks_with_doubts[missing_inputs]
+
+    def remaining_doubts(
+        self, record: ReadRecord | None, sources: str, new_omissions: frozenset[Evaluation]
+    ) -> RemainingDoubts:
+        """Like `tasks_with_doubts`, with only the doubts that no experiment settles."""
+        from pyplay.removal.orphans.remaining_doubts import RemainingDoubts  # noqa: PLC0415  # only if there is a doubt
+
+        key = self._missing(record, sources), new_omissions
+        if key not in self._remaining_doubts:
+            self._remaining_doubts[key] = self._created(partial(RemainingDoubts, new_omissions=new_omissions), key[0])
+        return self._remaining_doubts[key]
+
+    def _missing(self, record: ReadRecord | None, sources: str) -> MissingInputs:
         if (record, sources) not in self._missing_inputs:
             self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
-        missing_inputs = self._missing_inputs[record, sources]
-        if missing_inputs not in self._tasks_with_doubts:
-            limit = "--limit excludes some hosts" if remover.is_limited else ""
-            self._tasks_with_doubts[missing_inputs] = TasksWithDoubts(
-                remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing_inputs, limit=limit
-            )
-        return self._tasks_with_doubts[missing_inputs]
+        return self._missing_inputs[record, sources]
+
+    def _created(self, create: Callable[..., T], missing: MissingInputs) -> T:
+        limit = "--limit excludes some hosts" if self._remover.is_limited else ""
+        return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
+
+    @cached_property
+    def experiment(self) -> Experiment:
+        """What settles the doubts of the plan."""
+        from pyplay.removal.orphans.experiment import Experiment  # noqa: PLC0415  # only if there is a doubt
+
+        return Experiment(self, self._trace, self._remover.ledger)
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""

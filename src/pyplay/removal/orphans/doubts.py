@@ -53,7 +53,7 @@ class Doubts:
     """Tracks the variables that depend on host state or incomplete input. `TasksWithDoubts` adds to them, task by task.
 
     `limit` is the doubt that `--limit` causes. Each attribute holds a doubt, or "" for none. Users see only one, so
-    `doubts.groups or new` keeps the first that was found.
+    `doubts.groups or new` keeps the first that was found. Unless `counts_state`, the host's state is no doubt.
 
     Attributes:
         all_variables: Why any variable may lack its usual value.
@@ -64,11 +64,14 @@ class Doubts:
         patterns: By play id, why its `hosts` may match fewer hosts than usual.
     """
 
-    def __init__(self, project: Project, trace: Trace, missing_inputs: MissingInputs, limit: str) -> None:
+    def __init__(
+        self, project: Project, trace: Trace, missing_inputs: MissingInputs, limit: str, *, counts_state: bool
+    ) -> None:
+        self._counts_state = counts_state
         self._project = project
         self._limit = limit
         self._facts = trace.facts
-        self._missing_inputs = dict(missing_inputs.reads)  # the doubt about each read that has lost its source
+        self._missing_inputs = dict(missing_inputs.state if counts_state else ()) | dict(missing_inputs.reads)
         self._limited_plays: dict[int, bool] = {}  # the results of `_is_limited`, by play id
         self.all_variables = missing_inputs.inventory
         self.groups = missing_inputs.inventory
@@ -81,7 +84,7 @@ class Doubts:
     def add_results(self, tasks: Iterable[Task]) -> None:
         """Doubt the variables that `tasks` register."""
         for task in tasks:
-            if task.register:
+            if task.register and self._counts_state:
                 self.variables |= {name: f"`{name}` depends on the host's state" for name in names_set_by(task)}
 
     def about(self, reads: Iterable[Read], play: Play, earlier_doubt: str = "", *, has_facts: bool = True) -> str:
@@ -90,7 +93,7 @@ class Doubts:
         `earlier_doubt` applies to all variables of the host, as after a rescued failure. `has_facts` says whether the
         host's facts had been gathered.
         """
-        reads = sorted(reads)
+        reads = sorted(read for read in reads if self._counts_state or read.kind != read_log.STATE)
         variables = [read for read in reads if read.kind == read_log.VARIABLE and read.name not in CONSTANTS]
         specific = (  # users see only one doubt, so the most telling ones come first
             self.about_sources(reads)
@@ -122,15 +125,22 @@ class Doubts:
         """Return the doubt about a magic variable or a fact. There is none here about any other variable."""
         name = read.name.removeprefix("ansible_facts.")
         if read.source == read_log.MAGIC:
-            return "" if name in (*_PLAY_HOSTS, *_GROUPS) else f"`{name}` depends on the command line"
+            is_certain = name in (*_PLAY_HOSTS, *_GROUPS) or not self._counts_state
+            return "" if is_certain else f"`{name}` depends on the command line"
+        if self.is_changing_fact(read):
+            return f"the fact `{name}` depends on the host's state" if self._counts_state else ""
+        return "facts were not gathered" if self._is_fact(read) and not has_facts else ""
+
+    def is_changing_fact(self, read: Read) -> bool:
+        """Whether the variable of `read` is a fact that does not describe the platform."""
+        name = read.name.removeprefix("ansible_facts.").removeprefix("ansible_")
+        return self._is_fact(read) and name not in _PLATFORM_FACTS and read.name not in CONSTANTS
+
+    def _is_fact(self, read: Read) -> bool:
         # A fact that the host lacks is state, too, as in `when: ansible_local is not defined`.
+        name = read.name.removeprefix("ansible_facts.")
         is_absent_fact = not read.source and read.name.startswith(_FACT_PREFIXES) and name not in FALLBACKS
-        is_fact = read.source == read_log.FACT or is_absent_fact or name in self._facts
-        if not is_fact:
-            return ""
-        if name.removeprefix("ansible_") not in _PLATFORM_FACTS:
-            return f"the fact `{name}` depends on the host's state"
-        return "" if has_facts else "facts were not gathered"
+        return read.source == read_log.FACT or is_absent_fact or name in self._facts
 
     def _is_limited(self, play: Play) -> bool:
         """Whether `--limit` leaves out a host that `play` would have."""

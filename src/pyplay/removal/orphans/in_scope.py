@@ -52,6 +52,7 @@ class ScopeClaims:
         self.owners = PossibleOwners(coverage, entries)
         self._addresses: dict[str, set[str]] = {}  # by host
         self._claimed_by_others: dict[tuple[Key, str, str], bool] = {}  # by resource, stack and host
+        self._settled: dict[tuple[Key, int], bool] = {}  # by resource and `Claim.order`
         self._hosts = tuple(hosts)
         steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
         # Whose calls run on this machine.
@@ -192,6 +193,8 @@ class ScopeClaims:
         doubt = self.owners.doubt(entry, claim)
         if self.manages(entry):  # the resource stays, whatever becomes of this claim
             return coverage.evidence(entry, claim, doubt)
+        if doubt and not claim.implied and self._is_settled(entry, claim):
+            doubt = ""
         # A task may still manage the same bucket or database, through another URL of its server.
         evidence = coverage.evidence(entry, claim, doubt or coverage.other_address(entry, claim))
         # With a read record, `possible_owners` follows a task into its renamed play. Without one, the task would
@@ -200,15 +203,23 @@ class ScopeClaims:
             return evidence._replace(task_exists=True)
         return evidence
 
+    def _is_settled(self, entry: LedgerEntry, claim: Claim) -> bool:
+        key = entry.key, claim.order
+        if key not in self._settled:
+            self._settled[key] = self._coverage.experiment.settles(self.owners, entry, claim, set())
+        return self._settled[key]
+
     def is_unwanted(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` has ended, or lasts only because a newer git checkout has asked for its resource."""
         ruling = self.ruling(entry, claim)
         return ruling is not None and (ruling.has_ended or bool(self._coverage.newer_checkout(entry, claim)))
 
-    def is_complete(self, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether the task of `claim`, which the plan still has, surely asks for all that the user wants of `entry`."""
-        has_record = self._coverage.records.of(entry, claim) is not None
-        return has_record and not self.owners.doubt(entry, claim) and not self._coverage.newer_checkout(entry, claim)
+    def is_complete(self, entry: LedgerEntry, claim: Claim, groups: set[str]) -> bool:
+        """Whether the task of `claim`, which the plan still has, surely no longer asks for the user's `groups`."""
+        coverage = self._coverage
+        if coverage.records.of(entry, claim) is None or coverage.newer_checkout(entry, claim):
+            return False
+        return not self.owners.doubt(entry, claim) or coverage.experiment.settles(self.owners, entry, claim, groups)
 
     def _is_managed_elsewhere(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the plan, or a task of another playbook or host, manages the resource besides `claim`."""

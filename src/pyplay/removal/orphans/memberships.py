@@ -57,7 +57,7 @@ def _revocation(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) -> Rem
     granted -= _wanted(planned, granted)
     if not granted:
         return None
-    conclusive = _conclusive_claims(scope, entry, planned)
+    conclusive = _conclusive_claims(scope, entry, planned, granted)
     if len(conclusive) < len(entry.claims):  # any other group may have come from one of the other tasks
         granted &= {group for claim in conclusive for group in watched_groups(claim.watched)}
         granted -= _wanted((claim for claim in entry.claims if claim not in conclusive), granted)
@@ -93,13 +93,15 @@ def _planned_claims(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) ->
     ]
 
 
-def _conclusive_claims(scope: ScopeClaims, entry: LedgerEntry, planned: Iterable[Claim]) -> list[Claim]:
+def _conclusive_claims(
+    scope: ScopeClaims, entry: LedgerEntry, planned: Iterable[Claim], groups: set[str]
+) -> list[Claim]:
     """Return the recorded claims whose tasks are known to want no more than the `planned` claims show."""
     planned_tasks = {claim.claimant for claim in planned}
 
     def is_conclusive(claim: Claim) -> bool:
         if claim.claimant in planned_tasks:
-            return scope.is_complete(entry, claim)
+            return scope.is_complete(entry, claim, groups)
         return scope.ends(entry, claim)
 
     return list(filter(is_conclusive, entry.claims))

@@ -68,11 +68,13 @@ class MissingInputs(NamedTuple):
         inventory: The doubt about a missing inventory source, or "".
         reads: The reads of the plan that cannot be relied on, each with its doubt.
         conditions: The reads of host state in that apply's `when` conditions, each with the digest of its condition.
+        state: The plan's reads of files that may be the host's state, each with its doubt.
     """
 
     inventory: str = ""
     reads: frozenset[tuple[Read, str]] = frozenset()
     conditions: frozenset[tuple[str, Read]] = frozenset()
+    state: frozenset[tuple[Read, str]] = frozenset()
 
 
 class InputComparison:
@@ -108,7 +110,7 @@ class InputComparison:
         """Return what is missing compared with the apply of `record`, whose inventory `inventory_sources` identify."""
         commit = self._git.counterpart(record.checkout) if record else ""  # files deleted since then are not missed
         earlier_sources = self._sources_to_check(record) if record else {}
-        doubts = dict(self._state_doubts)  # of several doubts about one read, the last is shown
+        doubts = dict[Read, str]()  # of several doubts about one read, the last is shown
         if record is not None:
             doubts.update(self._misspellings.doubts(record))
         for kind, name in {*earlier_sources, *self._required}:
@@ -119,7 +121,7 @@ class InputComparison:
             self._project, self._ledger, inventory_sources, lambda path: self._git.has_deleted(path, commit)
         )
         conditions = record.conditions if record else frozenset[tuple[str, Read]]()
-        return MissingInputs(inventory, frozenset(doubts.items()), conditions)
+        return MissingInputs(inventory, frozenset(doubts.items()), conditions, frozenset(self._state_doubts.items()))
 
     def _sources_to_check(self, record: ReadRecord) -> dict[_Input, set[str]]:
         """Return the sources of each input in `record`, without those of variables that cannot be missing."""

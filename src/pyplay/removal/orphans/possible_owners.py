@@ -26,19 +26,15 @@ from pyplay.removal.common.retention import FUTURE_RUN
 from pyplay.removal.orphans.evidence import Reason
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Iterable
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import ResourceId
     from pyplay.plan.model.steps import Step
     from pyplay.recording.controller.read_records import ReadRecord
-    from pyplay.recording.worker.attachments import TaskReads
     from pyplay.removal.orphans.coverage import PlanCoverage
     from pyplay.removal.orphans.uncertain_tasks import TaskWithDoubt
 
-# The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
-_NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
 _SERVICE_OPTIONS = ("name", "service", "unit")
 _MANAGER_OPTIONS = frozenset({"daemon_reload", "daemon-reload", "daemon_reexec", "daemon-reexec", "scope", "no_block"})
 _MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are searched in each identity
@@ -75,50 +71,24 @@ class PossibleOwners:
 
     def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Owner | None:
         """Return a possible owner of the resource, if it has any. The task of `claim` is preferred."""
-        record = self._coverage.records.of(entry, claim)
-        owners = self._owners_for(claim, record)
+        return self._first_of(self._owners_for(claim, self._coverage.records.of(entry, claim)), entry, claim)
+
+    def is_among(self, tasks: Iterable[TaskWithDoubt], entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether one of `tasks` is a possible owner of the resource."""
+        owners, record = _Index(), self._coverage.records.of(entry, claim)
+        for task in tasks:
+            self._add_owner(owners, task, claim, record)
+        return self._first_of(owners, entry, claim) is not None
+
+    def _first_of(self, owners: _Index, entry: LedgerEntry, claim: Claim) -> _Owner | None:
         candidates = owners.matching(entry.key.identity)
         if entry.key.kind == "service":  # its task may name it by an alias, such as `mysql` for `mariadb.service`
             candidates |= owners.matching(_subject_in(self._coverage.arguments_of(claim)))
-        for owner, reads in owners.unless_item_is_gone:
-            if record is None or not self.has_lost_its_item(claim, record, reads.item_keys):
-                candidates.add(owner)
         is_at_endpoint = entry.key.scope != claim.machine  # it is on a server or in a cloud
         attributes = entry.attributes or {}
         if is_at_endpoint and "name" in attributes:
             candidates |= owners.matching(str(attributes["name"]))  # a cloud's id does not contain the name
         return min(candidates, default=None)
-
-    def has_lost_its_item(self, claim: Claim, record: ReadRecord, item_keys: Collection[str] | None) -> bool:
-        """Whether none of the items that the task of `claim` has now can be the claim's item with a new resource.
-
-        With `dest: "{{ item | site_file }}"`, a plugin chooses each name and may do so from the host's state. But that
-        cannot explain why a site is missing from the list. Items are told apart by their keys, such as `[blog]`. If the
-        loop has a label, `item_keys` has the keys that its items would have without it.
-        """
-
-        def is_other_item(step: Step) -> bool:
-            if step.key not in _NO_KEY:
-                if step.key == claim.item:
-                    return False
-                if item_keys is None or step.key in item_keys:  # the key comes from the item itself
-                    return True
-            # The key is missing, or is a label, which may depend on the host's state as well. But if the step's
-            # resources already had their claims beside this one, they cannot have taken its place.
-            runs = [
-                self._claim_runs.get((resource.id, claim.host, step.address), FUTURE_RUN) for resource in step.managed
-            ]
-            return max(runs, default=FUTURE_RUN) <= record.run
-
-        steps = self._coverage.steps_by_address(claim.host).get(claim.address, ())
-        return bool(steps) and all(map(is_other_item, steps))
-
-    @cached_property
-    def _claim_runs(self) -> dict[tuple[ResourceId, str, str], str]:
-        """The run that has last changed each claim, by its resource, host and address."""
-        return {
-            (entry.key.id, claim.host, claim.address): claim.run for entry in self._entries for claim in entry.claims
-        }
 
     @cached_property
     def _first_runs(self) -> dict[tuple[str, str], str]:
@@ -151,9 +121,7 @@ class PossibleOwners:
         step = task.step
         is_own = self._is_task_of(claim, task)
         owner = _Owner(is_other_task=not is_own, name=step.title or step.name, doubt=task.doubt)
-        if is_own and task.certain_loop is not None:  # its items are certain, but not the names of their resources
-            owners.unless_item_is_gone.add((owner, task.certain_loop))
-        elif is_own or self._may_own_any_resource(task, claim):
+        if is_own or self._may_own_any_resource(task, claim):
             owners.always.add(owner)
         elif _are_similar_modules(step.action, claim.action) and not _names_no_service(step):
             subject = _subject_in(step.arguments or {})
@@ -211,12 +179,11 @@ class _Index:
     """The tasks with a doubt that may be the task of one claim.
 
     Some count `always`, and others only if the resource's identity (its path or name) has a certain ending, or
-    contains a certain word. Those in `unless_item_is_gone` are loops, which the caller checks item by item.
+    contains a certain word.
     """
 
     def __init__(self) -> None:
         self.always: set[_Owner] = set()
-        self.unless_item_is_gone: set[tuple[_Owner, TaskReads]] = set()
         self.by_ending: defaultdict[str, set[_Owner]] = defaultdict(set)
         self._by_word: defaultdict[str, set[_Owner]] = defaultdict(set)
 

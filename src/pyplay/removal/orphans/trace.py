@@ -8,7 +8,7 @@ afterwards.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
@@ -18,13 +18,16 @@ from pyplay.plan.model.steps import Verdict
 from pyplay.recording.worker.attachments import NO_READS, TaskReads, reads_of, steps_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Callable, Collection, Iterable
 
     from pyplay.base.source.read_log import Read
     from pyplay.language.playbook.model import Task
+    from pyplay.plan.model.steps import Plan
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
     from pyplay.tasks.contract.messages import TaskResult
+
+    PlanRevision = Callable[[str, Collection[str], Callable[[Plan, "Trace"], Any]], Any]
 
 _UNFINISHED = (Verdict.FAILURE, Verdict.UNDECIDED, Verdict.CONTINGENT)
 
@@ -39,6 +42,7 @@ class Evaluation(NamedTuple):
         vars_files: What was read to find the play's `vars_files`.
         earlier_doubt: A doubt from an earlier event that may have left variables unset, such as a rescued failure.
         has_facts: Whether the host's facts had been gathered.
+        skipped_items: What identifies each loop item that was skipped.
     """
 
     task: Task
@@ -48,6 +52,7 @@ class Evaluation(NamedTuple):
     vars_files: frozenset[Read] = frozenset()
     earlier_doubt: str = ""
     has_facts: bool = False
+    skipped_items: tuple[str, ...] = ()
 
 
 class Trace:
@@ -60,19 +65,24 @@ class Trace:
         by_host: The evaluations of each host, by the task's address.
         variables: The names of the variables that each task has set, other than facts.
         facts: The names of all facts that tasks have returned.
+        facts_by_task: The same for each task, apart from those that gather facts.
         failures: By host, the doubt that its first failure causes.
         rolling_plays: The addresses of the rolling plays.
         flushed_early: The hosts and rolling plays in which a `meta: flush_handlers` follows the last notifying task,
             not counting `pre_tasks` and `post_tasks`. Such a play may have its drain among its `tasks`.
+        plan_revision: Plans a stored revision on some hosts. It returns what its last argument makes of that plan and
+            its trace, or None.
     """
 
-    def __init__(self, project: Project) -> None:
+    def __init__(self, project: Project, plan_revision: PlanRevision | None = None) -> None:
+        self.plan_revision = plan_revision
         self._store = project.store
         self._controller_reads = project.reads.parts
         self.evaluations: dict[Evaluation, Evaluation] = {}
         self.by_host: defaultdict[str, dict[str, Evaluation]] = defaultdict(dict)
         self.variables: defaultdict[Task, set[str]] = defaultdict(set)
         self.facts: set[str] = set()
+        self.facts_by_task: defaultdict[Task, set[str]] = defaultdict(set)
         self.failures: dict[str, str] = {}
         self.rolling_plays: set[str] = set()
         self.flushed_early: set[tuple[str, str]] = set()
@@ -100,12 +110,17 @@ class Trace:
         if result.failed or result.unreachable or result.upstream or _has_loaded_nothing(task, result):
             verdicts.add(Verdict.FAILURE)
         unfinished = next((verdict for verdict in _UNFINISHED if verdict in verdicts), None)
-        self._add(result.host, Evaluation(task, unfinished, result.skipped, reads_of(result)))
+        skipped_items = result.attachments.skipped_items if result.attachments else ()
+        self._add(
+            result.host, Evaluation(task, unfinished, result.skipped, reads_of(result), skipped_items=skipped_items)
+        )
         if unfinished is Verdict.FAILURE:
             self.failures.setdefault(result.host, f"the failure of '{task.label}' was ignored or rescued")
         for layer, by_host in result.store.items():
             names = self.facts if layer == "facts" else self.variables[task]
             names.update(*by_host.values())
+            if layer == "facts" and not traits_of(task.resolved_action).gathers_facts:
+                self.facts_by_task[task].update(*by_host.values())
 
     def add_ending(self, host: str, task: Task) -> None:
         """Record that the meta `task` has ended a role, a play or `host`."""

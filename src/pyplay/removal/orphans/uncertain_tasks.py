@@ -32,7 +32,6 @@ from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
-    from pyplay.recording.worker.attachments import TaskReads
     from pyplay.removal.orphans.missing_inputs import MissingInputs
     from pyplay.removal.orphans.trace import Evaluation, Trace
     from pyplay.run.project import Project
@@ -57,8 +56,6 @@ class TaskWithDoubt(NamedTuple):
         may_choose_other_file: Whether it is an include that has run, but might have chosen another file or role, as
             `include_tasks: "{{ flavour }}.yml"` might. It `is_unread`, because that other file is unknown.
         skipped_include: The address of the include that would load it, if the plan has not entered that.
-        certain_loop: The task's reads, if its loop has the right items, and only the names of their resources have
-            a doubt. Otherwise None.
     """
 
     step: Step
@@ -66,7 +63,6 @@ class TaskWithDoubt(NamedTuple):
     is_unread: bool = False
     may_choose_other_file: bool = False
     skipped_include: str = ""
-    certain_loop: TaskReads | None = None
 
 
 class _Candidate(NamedTuple):
@@ -87,6 +83,8 @@ class TasksWithDoubts:
         missing_tasks: Why the project may lack tasks that nobody has deleted, or "".
     """
 
+    counts_state = True
+
     def __init__(
         self,
         project: Project,
@@ -102,7 +100,7 @@ class TasksWithDoubts:
         self._trace = trace
         self._loaded = loaded
         self._limit = limit
-        doubts = Doubts(project, trace, missing_inputs, limit)
+        doubts = Doubts(project, trace, missing_inputs, limit, counts_state=self.counts_state)
         self._doubts = doubts
         self._recorded_conditions = missing_inputs.conditions
         self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
@@ -116,14 +114,14 @@ class TasksWithDoubts:
         # Filled by `_follow_run`, below.
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._doubt_by_evaluation: dict[Evaluation, str] = {}
-        self._name_doubts: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
 
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
         # The trace has a meta task only if that has ended a host, a role or a play.
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)
         if limit:
             self._doubt_groups_elsewhere()
-        self._doubt_unevaluated_tasks()
+        if self.counts_state:
+            self._doubt_unevaluated_tasks()
         self._follow_run(project)
 
     def _doubt_unevaluated_tasks(self) -> None:
@@ -193,11 +191,15 @@ class TasksWithDoubts:
         self._earlier.add(task)
         if doubt:
             self._spread(evaluation, doubt)
-            return
-        # The task has all its loop items. But what names their resources, such as `dest`, may still have a doubt.
-        self._name_doubts[evaluation] = doubt_about(evaluation.reads.item_names)
-        # `when: port is undefined` may be true only because `-e port=…` was forgotten. Running that include leaves no
-        # task out, but what its tasks set may be a fallback.
+        else:
+            self._doubt_fallbacks(evaluation, doubt_about)
+
+    def _doubt_fallbacks(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> None:
+        """Doubt what the tasks of an include set, if it may have run by accident.
+
+        `when: port is undefined` may be true only because `-e port=…` was forgotten.
+        """
+        task = evaluation.task
         if task.kind in INCLUDES and not evaluation.is_skipped:
             doubt_about_entering = doubt_about(evaluation.reads.all)
             if doubt_about_entering:
@@ -257,11 +259,17 @@ class TasksWithDoubts:
         sets_variables = traits.layer in ("set_facts", "include_vars") or traits.regroups
         if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
             return self._limit  # another host than usual may have run it
-        # Jinja stops at the first false operand of `version and not installed.stat.exists`.
-        # The ledger has what that condition read during the apply.
-        recorded = (read for condition, read in self._recorded_conditions if condition in reads.false_conditions)
+        recorded = self._recorded_reads(evaluation)
         # `deciding` has the reads that may leave a resource out, and `options` those that may go into its name.
         return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
+
+    def _recorded_reads(self, evaluation: Evaluation) -> Iterator[Read]:
+        """Yield what the false conditions of `evaluation` read during the apply, according to the ledger.
+
+        Jinja stops at the first false operand of `version and not installed.stat.exists`.
+        """
+        false_conditions = evaluation.reads.false_conditions
+        return (read for condition, read in self._recorded_conditions if condition in false_conditions)
 
     def of(self, host: str) -> list[TaskWithDoubt]:
         """Return the tasks that have a doubt on `host`. A task may be listed several times."""
@@ -271,11 +279,8 @@ class TasksWithDoubts:
 
     def _find(self, host: str) -> Iterator[TaskWithDoubt]:
         for step in self._plan.hosts.get(host, HostPlan()).steps:
-            if doubt := _doubt_of_step(step):
+            if doubt := doubt_of_step(step):
                 yield TaskWithDoubt(step, doubt)
-        for evaluation in self._trace.by_host.get(host, {}).values():
-            if doubt := self._name_doubts.get(evaluation):
-                yield TaskWithDoubt(_step_from_text(evaluation.task), doubt, certain_loop=evaluation.reads)
         yield from self.from_task_text(host)
 
     def from_task_text(self, host: str) -> Iterator[TaskWithDoubt]:
@@ -360,7 +365,8 @@ def _role_use(task: Task) -> Any:
     return task.play_id, task.origin, task.role.identity, task.include_params and task.address
 
 
-def _doubt_of_step(step: Step) -> str:
+def doubt_of_step(step: Step) -> str:
+    """Return why `step` may manage more than it shows, or ""."""
     if step.verdict in _UNFINISHED:
         return _UNFINISHED[step.verdict]
     if step.open_ended:

@@ -20,10 +20,7 @@ from jinja2 import tests as jinja_tests
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.source.inputs import view
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
-from pyplay.base.source.read_log import note_fields, unlogged
-from pyplay.language.templating import field_reads
 from pyplay.language.templating.atoms import ATOMS
-from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.guarded import Guard
 from pyplay.language.templating.identity import identified
 from pyplay.language.templating.lazy import LazyMap
@@ -31,13 +28,12 @@ from pyplay.language.templating.marks import is_builtin_function, is_lazy
 from pyplay.language.templating.old_forms import TYPE_TESTS, spells_container, was_text
 from pyplay.language.templating.read_hook import Reader, hooked
 from pyplay.language.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
-from pyplay.language.templating.values import MET_UNDEFINED, cache_for, plain, plain_keeping_trust, undefined_member
+from pyplay.language.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
 from pyplay.language.templating.vault_values import Undecryptable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.base.source.read_log import Fields
     from pyplay.language.templating.secrets import SecretTexts
 
     Function = Callable[..., Any]
@@ -169,7 +165,6 @@ def wrap_function(
         from pyplay.language.templating.plugin_calls import call_plugin  # noqa: PLC0415  # most projects have none
 
         run = functools.partial(call_plugin, _compute, function)
-    hands_fields_on = effects_of(name, function).passes_fields
 
     def derive_secrets(args: tuple[Any, ...], kwargs: dict[str, Any], result: Any) -> None:
         if len(args) == 1 and result is args[0] and result.__class__ is str:  # as from `string` or `trim`
@@ -201,10 +196,6 @@ def wrap_function(
                 return args[0] if args and is_failed(args[0]) else identified(run(*args, **kwargs))
             if guard is not None:
                 return identified(call_guarded(guard, args, kwargs))
-            if hands_fields_on and (fields := field_reads.open_fields()) is not None:
-                result = _call_by_field(fields, name, function, args, kwargs)
-                unlogged(derive_secrets, args, kwargs, result)
-                return result
             result = run(
                 *[arg if type(arg) in ATOMS else prepare(arg) for arg in args],
                 **{key: prepare(arg) for key, arg in kwargs.items()} if kwargs else {},
@@ -234,19 +225,6 @@ def _had_other_types(function: Function, args: tuple[Any, ...]) -> bool:
     """Whether `args` may have had other types in ansible-core 2.16, where templates gave text and that was parsed."""
     values = args[1:] if hasattr(function, _PASS_ARG) else args
     return any(map(was_text, values[:1])) or any(map(spells_container, values))
-
-
-def _call_by_field(fields: Fields, name: str, function: Function, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """Call the built-in filter `function`, and set aside the reads of the fields that it only hands on."""
-    prepare = _argument_preparer(name, function)
-    try:
-        plain_args = [prepare(plain_keeping_trust(arg, cache_for(fields))) for arg in args]
-    except UndefinedUse:
-        note_fields(fields)  # one of them may have made the whole result undefined
-        raise
-    options = {key: prepare(arg) for key, arg in kwargs.items()}
-    result = field_reads.call_filter(fields, name, function, plain_args, options)
-    return list(cast("Iterator[Any]", result)) if isinstance(result, Iterator) else result
 
 
 def _compute(function: Function, /, *args: Any, **kwargs: Any) -> Any:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import Undefined, pass_environment
 
-from pyplay.language.templating.effects import effects, pure
+from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import (
     as_list,
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 _NULLS = (None, "None", "null")
 
 
-@effects(passes_fields=True, merges=True)
+@pure
 def dict2items(value: Any, key_name: str = "key", value_name: str = "value") -> list[dict[str, Any]]:
     """Return a mapping as a list of `{key: …, value: …}`, for loops; the two names can be chosen."""
     if not is_mapping(value):
@@ -57,7 +57,7 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
     return result
 
 
-@effects(passes_fields=True)
+@pure
 def flatten(value: Any, levels: int | None = None, skip_nulls: Any = True) -> list[Any]:  # noqa: FBT002
     """Flatten nested lists, down to `levels` (default: all); `skip_nulls` drops null items."""
     return list(_iter_flat(as_list(value), levels, skip_nulls=bool(skip_nulls)))
@@ -73,7 +73,7 @@ def _iter_flat(items: Any, levels: int | None, *, skip_nulls: bool) -> Iterator[
             yield item
 
 
-@effects(passes_fields=True)
+@pure
 def subelements(value: Any, subelement: Any, skip_missing: Any = False) -> list[tuple[Any, Any]]:  # noqa: FBT002
     """Pair each mapping in a list (or mapping) with each item of its list at `subelement`.
 
@@ -143,7 +143,7 @@ def split(value: Any, sep: str | None = None, maxsplit: int = -1) -> list[str]:
         raise FilterError("the separator is empty", help="use `text | list` to get the characters") from error
 
 
-@effects(passes_fields=True)
+@pure
 def zip_lists(*lists: Any, strict: Any = False) -> list[tuple[Any, ...]]:
     """Return tuples of the first items, the second items, … of all lists; `strict` fails if lengths differ."""
     try:
@@ -160,7 +160,7 @@ def zip_longest(*lists: Any, fillvalue: Any = None) -> list[tuple[Any, ...]]:
     return list(itertools.zip_longest(*(as_list(each) for each in lists), fillvalue=fillvalue))
 
 
-@effects(passes_fields=True)
+@pure
 def product(*lists: Any, repeat: int = 1) -> list[tuple[Any, ...]]:
     """Return all tuples with one item of each list; `repeat` takes the lists several times."""
     factors = [as_list(each) for each in lists]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.language.templating.effects import effects
+from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import freeze, is_listlike, is_mapping, short_repr, type_name
 
@@ -53,7 +53,7 @@ def merge(
     return result
 
 
-@effects(passes_fields=True, merges=True)
+@pure
 def combine(*terms: Any, recursive: Any = False, list_merge: str = "replace", **unknown: Any) -> dict[str, Any]:
     """Merge several mappings into one; later ones win. A list of mappings counts as its items.
 

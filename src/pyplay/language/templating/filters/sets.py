@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from jinja2 import pass_environment
 from jinja2.filters import make_attrgetter
 
-from pyplay.language.templating.effects import effects, pure
+from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import as_list, freeze, short_repr
 
@@ -29,7 +29,7 @@ def _by_key(items: list[Any]) -> dict[Any, Any]:
     return unique_items
 
 
-@effects(passes_fields=True, merges=True)
+@pure
 @pass_environment
 def unique(environment: Environment, value: Any, case_sensitive: Any = None, attribute: Any = None) -> list[Any]:
     """Return the items of a list without duplicates. Strings are compared ignoring case, unless `case_sensitive`.
@@ -50,7 +50,7 @@ def unique(environment: Environment, value: Any, case_sensitive: Any = None, att
     return list(unique_items.values())
 
 
-@effects(passes_fields=True, merges=True)
+@pure
 def union(first: Any, second: Any) -> list[Any]:
     """Return the items of both lists, each once."""
     return list(_by_key([*as_list(first), *as_list(second)]).values())

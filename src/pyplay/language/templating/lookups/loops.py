@@ -18,28 +18,28 @@ if TYPE_CHECKING:
     from pyplay.language.templating.lookups.base import LookupCall
 
 
-@effects(passes_values=True, passes_unknowns=True, passes_fields=True)
+@effects(passes_values=True, passes_unknowns=True)
 def items(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
     """Return the terms. A term that is a list is replaced by its items."""
     warn_unknown(unknown, "items", call)
     return flatten_once(terms)
 
 
-@effects(passes_values=True, passes_unknowns=True, passes_fields=True)
+@effects(passes_values=True, passes_unknowns=True)
 def as_list(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
     """Return the terms as they are."""
     warn_unknown(unknown, "list", call)
     return as_terms(terms)
 
 
-@effects(passes_values=True, passes_unknowns=True, passes_fields=True)
+@effects(passes_values=True, passes_unknowns=True)
 def indexed_items(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[int, Any]]:
     """Return pairs of index, from 0, and item; lists among the terms are flattened by one level."""
     warn_unknown(unknown, "indexed_items", call)
     return list(enumerate(flatten_once(terms)))
 
 
-@effects(passes_values=True, passes_unknowns=True, passes_fields=True)
+@effects(passes_values=True, passes_unknowns=True)
 def dictionary(terms: Any, call: LookupCall, /, **unknown: Any) -> list[dict[str, Any]]:
     """Return `{key: …, value: …}` for every entry of the mappings given."""
     warn_unknown(unknown, "dict", call)
@@ -71,7 +71,7 @@ def _lists(terms: Any, lookup: str) -> list[list[Any]]:
     return [list(term) for term in lists]
 
 
-@effects(passes_values=True, passes_unknowns=True, passes_fields=True)
+@effects(passes_values=True, passes_unknowns=True)
 def nested(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
     """Return every combination of one item of each list; items that are lists are flattened by two levels."""
     warn_unknown(unknown, "nested", call)
@@ -85,14 +85,14 @@ def nested(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
     return [flatten_once(flatten_once(row)) for row in itertools.product(*lists)]
 
 
-@effects(passes_values=True, passes_unknowns=True, passes_fields=True)
+@effects(passes_values=True, passes_unknowns=True)
 def together(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
     """Return the first items of all lists, then the second ones, …; shorter lists are padded with None."""
     warn_unknown(unknown, "together", call)
     return [flatten_once(row) for row in itertools.zip_longest(*_lists(terms, "together"))]
 
 
-@effects(passes_values=True, passes_fields=True)
+@effects(passes_values=True)
 def subelements(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[Any, Any]]:
     """Pair each mapping in the first term with each item of its list at the dotted path in the second term.
 

@@ -44,6 +44,7 @@ from pyplay.planning.controller.predict.unchanged_actions import StandingSteps, 
 from pyplay.planning.worker.predict.forecast_log import ForecastLog
 from pyplay.planning.worker.predict.lookups import planned_in_scheduler
 from pyplay.planning.worker.predict.modes import plan_mode
+from pyplay.planning.worker.predict.outside_calls import OutsideCalls
 from pyplay.recording.controller.applied_actions import AppliedActions
 from pyplay.recording.controller.hosts import resolve_intents, review_machines
 from pyplay.recording.controller.ledger_recorder import MachineTracker
@@ -122,15 +123,19 @@ def _run_planning(
     *,
     trace: Trace | None = None,
     standing: StandingSteps | None = None,
+    outside_calls: OutsideCalls | None = None,
 ) -> Plan:
     """Run the playbooks in planning mode. `handlers` are those that earlier runs left pending, by host.
 
-    `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
+    `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `outside_calls` gets
+    the results of calls that may have side effects, or else has them already.
     """
     builder = PlanBuilder()
+    outside_calls = outside_calls or OutsideCalls()
+    view = tracker and tracker.ledger_view
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
-        closing(ForecastLog(file.name)) as journal,
+        closing(ForecastLog(file.name, outside_calls)) as journal,
         planned_in_scheduler(project.environment, journal),
     ):
         planner = Planner(builder, journal, trace, standing)
@@ -142,7 +147,9 @@ def _run_planning(
             console,
             playbooks,
             project.caller.zygote,
-            mode=partial(plan_mode, file.name, tracker and tracker.ledger_view, only_shown=project.request.only_shown),
+            mode=partial(
+                plan_mode, file.name, view, only_shown=project.request.only_shown, earlier_results=outside_calls.earlier
+            ),
             observer=pending,
             observing=tracker.observing if tracker else nullcontext,
         )
@@ -191,6 +198,7 @@ class _LedgerPlanning:
         self._stack = stack_of(project)
         self._view = LedgerView(ledger, self._stack, records=False, trusts=project.request.no_refresh)
         self._machines = MachineTracker(self._view, project.reads)
+        self._outside_calls = OutsideCalls()
 
     def make_plan(self, playbooks: Sequence[LoadedPlaybook]) -> Plan:
         """Probe the hosts, and return the complete plan."""
@@ -204,7 +212,7 @@ class _LedgerPlanning:
         requested = self._request_replacements()
         self._note_new_workspace()
 
-        trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
+        trace = Trace(project, partial(self._plan_revision, checkout.root))  # the evidence for orphans
         applied = AppliedSteps(ledger, stack)
         plan, guards = self._probe_hosts(playbooks, applied, trace)
 
@@ -260,7 +268,14 @@ class _LedgerPlanning:
         standing = StandingSteps(applied, handlers.keys() | other_work.keys())
         needed_trace = trace if ledger.scopes(self._stack) else None  # without entries, there are no orphans
         plan = _run_planning(
-            project, self._console, playbooks, self._machines, handlers, trace=needed_trace, standing=standing
+            project,
+            self._console,
+            playbooks,
+            self._machines,
+            handlers,
+            trace=needed_trace,
+            standing=standing,
+            outside_calls=self._outside_calls,
         )
         if holders := running_elsewhere(ledger, plan.hosts):
             project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
@@ -268,6 +283,26 @@ class _LedgerPlanning:
         ended = ended_units(project, ledger, pending)
         remaining = {host: tuple(work for work in pending[host] if work not in ended) for host in pending}
         return replace(plan, pending_work=remaining), standing.guards
+
+    def _plan_revision(
+        self, root: str, name: str, hosts: Collection[str], summarize: Callable[[Plan, Trace], Any]
+    ) -> Any:
+        """Plan the stored revision `name` on `hosts`. Return the summary of that plan, or None if there is none."""
+        from pyplay.planning.controller.predict.earlier_revision import with_revision  # noqa: PLC0415  # rarely needed
+
+        def make_plan(project: Project, console: Console, ledger: Ledger) -> Any:
+            tracker = MachineTracker(LedgerView(ledger, self._stack, records=False), project.reads)
+            trace, outside_calls = Trace(project), OutsideCalls(self._outside_calls.results)
+            plan = _run_planning(
+                project, console, project.playbooks, tracker, {}, trace=trace, outside_calls=outside_calls
+            )
+            contacted = self._machines.machines  # the revision's inventory may have other addresses
+            moved = {
+                host for host, machine in tracker.machines.items() if is_other_machine(contacted.get(host), machine)
+            }
+            return summarize(replace(plan, hosts={host: plan.hosts[host] for host in plan.hosts.keys() - moved}), trace)
+
+        return with_revision(self._project, root, name, hosts, make_plan)
 
     def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
         """Return the names that lead to another machine than their entries describe, and all those that may do so.

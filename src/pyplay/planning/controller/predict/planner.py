@@ -211,6 +211,7 @@ class Planner(Observer):
         self._uncertainties.clear_handler(host, state)
         if self._trace is not None:
             self._trace.add_result(task, result)
+            self._journal.outside_calls.results.update(result.attachments.outside_results if result.attachments else ())
         self._note_title(task, result)
         self._add_to_plan(task, result)
         if task.attempt is not None:  # the task is in a retried block

@@ -50,6 +50,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions, Result, Variables
     from pyplay.language.templating.templar import Templar
+    from pyplay.ledger.resources.model import ResourceId
     from pyplay.planning.worker.predict.predicted_results import ResultShape
     from pyplay.planning.worker.predict.probed_item import ItemProbe
 
@@ -93,6 +94,7 @@ class ExpectedItem:
             step = replace(step, reason=f"{step.reason}; the task removes every item in its loop at apply time")
         outlook = replace(
             step.outlook,
+            declared=_declared(shown or ()) if step.verdict is Verdict.UNDECIDED else (),
             assumed=assumptions.is_used,
             follows=self._followed_task(cause) if step.is_expected_idle else "",
             removes=step.is_uncertain and (step.may_write or not step.harmless) and self._may_remove(step),
@@ -195,6 +197,14 @@ class ExpectedItem:
             return Present(_facts_of(last)[name], Flaw.REPLACED)
         flaw = Flaw.OUTDATED if last.is_outdated or last.changes else Flaw.NONE
         return Present(_facts_of(last)[name], flaw)
+
+
+def _declared(outcomes: Sequence[Outcome]) -> tuple[ResourceId, ...]:
+    """Return the resources of `outcomes`, if all of them run and have reported theirs."""
+    if not all(each.runs and each.preview.resources for each in outcomes):
+        return ()
+    declared = tuple(resource.id for each in outcomes for resource in each.preview.resources)
+    return () if any(resource.kind == "module" for resource in declared) else declared
 
 
 def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.plan.model.forecast import OPAQUE, Effect, Forecast
+from pyplay.planning.worker.predict.outside_calls import OutsideCalls
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -44,7 +45,8 @@ class ForecastLog:
     Inventory names share one forecast if they have the same location, that is, the same SSH address and options.
     """
 
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str, outside_calls: OutsideCalls | None = None) -> None:
+        self.outside_calls = outside_calls or OutsideCalls()  # their results are not written to the file
         self._file = inputs.view().create_on_controller(_JournalFile, path)
         self._lock = ForkSafeLock()  # lookups read forecasts from other threads
         self._unread: defaultdict[bytes, list[bytes]] = defaultdict(list)  # by key: the values that are still pickled

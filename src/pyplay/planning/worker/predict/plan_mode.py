@@ -20,6 +20,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import loop_key
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.language.playbook.model import LoopControl
 from pyplay.language.templating.unknowns.present import Present
@@ -28,10 +29,10 @@ from pyplay.language.variables.read_watch import watched
 from pyplay.plan.model.conditions import any_of
 from pyplay.plan.model.forecast import GUESSED, NEW_FACTS, REGROUPS, Effect
 from pyplay.plan.model.steps import CONTROLLER, WHOLE_TASK
-from pyplay.planning.worker.predict.controller_files import ControllerFiles
 from pyplay.planning.worker.predict.expectation import Reach
 from pyplay.planning.worker.predict.forecast_log import ForecastLog, variables_of
 from pyplay.planning.worker.predict.lookups import planned_result
+from pyplay.planning.worker.predict.outside_calls import OutsideCalls, digest_of
 from pyplay.planning.worker.predict.planned_conditions import PlannedConditions
 from pyplay.planning.worker.predict.planned_item import PlannedItem, uncertainty_about
 from pyplay.planning.worker.predict.predicted_results import PREDICTED_RESULT_KEY
@@ -47,7 +48,7 @@ from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
+    from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import ResultView
     from pyplay.language.playbook.model import Task
@@ -69,10 +70,19 @@ class PlanMode(RunMode):
     """Plans tasks. `journal` is the path of the initially empty file through which workers share their predictions.
 
     `only_shown` means that the plan will not be saved or applied, so the data that only an apply needs is left out.
+    `earlier_results` are for the plan of a revision: see `outside_calls`.
     """
 
-    def __init__(self, journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool = False) -> None:
+    def __init__(
+        self,
+        journal: str,
+        ledger_view: LedgerView | None = None,
+        *,
+        only_shown: bool = False,
+        earlier_results: Mapping[str, str] | None = None,
+    ) -> None:
         self._path = journal
+        self._earlier_results = earlier_results
         self.ledger_view = ledger_view
         self._only_shown = only_shown
         self._routes: dict[str, object] = {}  # by host: the last connection and become options that worked
@@ -80,11 +90,11 @@ class PlanMode(RunMode):
 
     @cached_property
     def _journal(self) -> ForecastLog:
-        return ForecastLog(self._path)
+        return ForecastLog(self._path, OutsideCalls(self._earlier_results))
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of a lookup, filter or test. Raises UnknownUseError if only the apply can know it."""
-        return planned_result(call, compute, ControllerFiles(self._journal))
+        return planned_result(call, compute, self._journal)
 
     def begin(self, work: Round) -> None:
         """Remember the scheduler's uncertainties about the hosts in `work`, and read the other workers' predictions."""
@@ -153,6 +163,7 @@ class _PlannedTask(TaskHooks):
         self._is_expected = work.uncertainty is None or work.uncertainty.expected
         self._run = run
         self._setup = setup
+        self._has_ledger = ledger_view is not None
         self._recorder = TaskRecorder(run, ledger_view)
         self._has_rescue = work.has_rescue  # a `rescue` section would handle its failure
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
@@ -194,13 +205,24 @@ class _PlannedTask(TaskHooks):
             if skipped := self.skipped():
                 return skipped
             finished = await self._recorder.run_items(self)
-            return self._with_signatures(self._for_controller(finished))
+            return self._with_ledger_data(self._for_controller(finished))
 
-    def _with_signatures(self, finished: TaskResult) -> TaskResult:
-        signatures = tuple(item.signature for item in self._items.values() if item.signature)
-        if not signatures:
+    def _with_ledger_data(self, finished: TaskResult) -> TaskResult:
+        if not self._has_ledger:
             return finished
-        return replace(finished, attachments=(finished.attachments or Attachments())._replace(signatures=signatures))
+        attachments = (finished.attachments or Attachments())._replace(
+            signatures=tuple(item.signature for item in self._items.values() if item.signature),
+            skipped_items=tuple(self._skipped_items()),
+            outside_results=self._setup.journal.outside_calls.take_results(),
+        )
+        return replace(finished, attachments=attachments) if any(attachments) else finished
+
+    def _skipped_items(self) -> Iterator[str]:
+        for ended, (_, item_vars) in zip(self._run.outcomes, self._recorder.positions.values(), strict=False):
+            if item_vars and "false_condition" in ended.result:
+                value = item_vars[item_vars["ansible_loop_var"]]
+                key = "[]" if isinstance(value, Unknown) else loop_key(value)
+                yield digest_of(("item", value)) if key == "[]" else key
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
         setup = self._setup

@@ -284,6 +284,9 @@ class ItemProbe:
 
     async def run_action(self, call: ActionCall) -> dict[str, Any]:
         """Run the action. A file with partly unknown content is probed with the known part."""
+        return await self.journal.outside_calls.action(call, self._run_action)
+
+    async def _run_action(self, call: ActionCall) -> dict[str, Any]:
         if unknown_in(call.args.get("validate")) is not None:  # check mode does not validate
             call = replace(call, args={name: value for name, value in call.args.items() if name != "validate"})
         is_third_party = traits_of(call.task.resolved_action).is_third_party
