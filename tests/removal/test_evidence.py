@@ -6,7 +6,7 @@ import json
 import shutil
 
 import pytest
-from prunes import apply, check, copy, judged, write
+from prunes import apply, check, copy, drop_revisions, judged, write
 
 from pyplay.removal.orphans.evidence import Evidence, Reason, judge
 
@@ -54,7 +54,7 @@ def test_only_configuration_is_evidence(pyplay):
     apply(pyplay, "-ia,", "-e", "{'on': true}")
     write(pyplay, {"tasks": tasks, "vars": variables})
     expected = {name: evidence for name, (_, evidence) in conditions.items()}
-    expected |= {"named": "`probe` depends on", "unreached": "the task was not reached", "deleted": Reason.TASK_IS_GONE}
+    expected |= {"named": Reason.NOT_ASKED_FOR, "unreached": "the task was not reached", "deleted": Reason.TASK_IS_GONE}
     check(judged(pyplay, "-ia,", "-e", "{'on': false}"), expected)
 
 
@@ -251,6 +251,7 @@ def test_hosts_that_run_and_skip_a_looped_include_are_judged_apart(pyplay):
     write(pyplay, {"tasks": tasks})
     pyplay.write({"inner.yml": "[debug: ]", "group_vars/all.yml": "wanted: true"})
     apply(pyplay, "-iruns,skips")
+    drop_revisions(pyplay)
     pyplay.write({"inner.yml": json.dumps([copy("{{ item }}")]), "group_vars/all.yml": "wanted: false"})
     check(judged(pyplay, "-iruns,skips"), {"runs": "may manage this resource", "skips": Reason.NOT_ASKED_FOR})
 
@@ -310,6 +311,8 @@ def test_state_that_only_fills_an_item_keeps_no_other(pyplay, state):
     project("a", "b")
     apply(pyplay, "-ia,")
     expected = {f"{task['name']}-b": Reason.NOT_ASKED_FOR for task in project("a")}
+    if state == "probe.stat.exists":  # the condition reads an item, which holds a registered result
+        expected["flag-b"] = "`probe` depends on"
     check(judged(pyplay, "-ia,"), expected)
 
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import sqlite3
+from contextlib import closing
 
 from pyplay.removal.orphans.evidence import Reason
 
@@ -28,6 +30,13 @@ def judged(pyplay, *words):
     done = pyplay("plan", "site.yml", "-clocal", "--prune", "--json", *words)
     removals = (each for group in json.loads(done.out)["orphans"]["groups"] for each in group["removals"])
     return {each["id"].rpartition("/")[2]: f"{each['fate']}: {each['evidence']}" for each in removals}
+
+
+def drop_revisions(pyplay):
+    """Make the ledger like one whose revisions have expired."""
+    path = pyplay.root / ".pyplay/ledger.db"
+    with closing(sqlite3.connect(path)) as database, database:
+        assert database.execute("DELETE FROM pyplay_documents WHERE kind = 'revision'").rowcount
 
 
 def check(found, expected):

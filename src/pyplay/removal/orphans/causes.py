@@ -15,8 +15,10 @@ from pyplay.base.source import read_log
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
+from pyplay.plan.model.steps import Verdict
 from pyplay.removal.orphans.doubts import CONSTANTS
 from pyplay.removal.orphans.evidence import Reason
+from pyplay.removal.orphans.experiment import NO_KEY
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -146,7 +148,11 @@ class Causes:
         elif isinstance(task.loop, str):
             # The resource may only have a new name, so its loop item must be gone, too.
             steps = coverage.steps_by_address(claim.host).get(claim.address, ())
-            is_decisive = evaluation.is_skipped or all(step.key != claim.item for step in steps)
+            if claim.item in NO_KEY:
+                has_lost_item = all(step.verdict is Verdict.NONE for step in steps)
+            else:
+                has_lost_item = all(step.key != claim.item for step in steps)
+            is_decisive = evaluation.is_skipped or has_lost_item
         else:  # the list is written in the task, and a read record does not show edits of that
             is_decisive = False
         return _change_of(coverage.portable(read), record) if is_decisive else ""

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from pyplay.removal.orphans.remaining_doubts import RemainingDoubts
     from pyplay.removal.orphans.trace import Evaluation, Trace
 
-_NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
+NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
 
 
 class Declarations(NamedTuple):
@@ -112,7 +112,7 @@ class Experiment:
                 for resource in step.outlook.declared:
                     found.resources.setdefault(Key(step.scope or host, *resource), set())
                 is_unguarded = not step.undecided.condition and step.outlook.expected is not Expectation.SKIPPED
-                if step.verdict is Verdict.UNDECIDED and is_unguarded and step.key not in _NO_KEY:
+                if step.verdict is Verdict.UNDECIDED and is_unguarded and step.key not in NO_KEY:
                     found.undecided.add(step.address + step.key)
         return by_host
 
