@@ -77,6 +77,8 @@ def test_a_deleted_item_is_pruned_whatever_its_task_reads(pyplay):
         copy("{{ item.0 }}.nested", with_nested=["{{ people | same }}", [1]]),
         copy("{{ item }}.piped", loop="{{ people + lookup('pipe', 'true').split() }}"),
         copy("switched", when="'bob' in people"),
+        {"stat": {"path": "/"}, "register": "root"},
+        copy("looped", loop=["{{ root.stat.uid }}"], when="'bob' in people"),
         stat("{{ item }}.guarded", loop="{{ people }}"),
         copy("{{ item.item }}.guarded", loop="{{ found.results }}", when="item.item == 'bob' or not item.stat.exists"),
         {"include_tasks": "person.yml", "loop": "{{ people | same }}"},
@@ -117,39 +119,51 @@ def test_a_key_that_is_read_after_a_local_command_is_pruned(pyplay):
         assert (pyplay.root / "t" / name).read_text() == "key-of-ann\nkey-of-cy\n", name
 
 
-def test_switching_force_off_removes_nothing(pyplay):
-    wanted = "force or not marker.stat.exists"
-    missing = "found.results | rejectattr('stat.exists') | map(attribute='item') | list"
-    present = "listed.files | map(attribute='path') | map('basename')"
+WANTED = "force or not marker.stat.exists"
+MISSING = "found.results | rejectattr('stat.exists') | map(attribute='item') | list"
+LISTED = "listed.files | map(attribute='path') | map('basename')"
+FORCED = {
+    "condition": [copy("{{ item }}", loop=["forced", "other"], when=f"item == 'other' or {WANTED}")],
+    "item": [copy("forced", loop=["{{ marker }}"], when="force or not item.stat.exists")],
+    "label": [copy("forced", loop=[1], loop_control={"label": "one"}, when=WANTED)],
+    "field": [copy("forced", loop=[{"on": f"{{{{ {WANTED} }}}}"}], when="item.on")],
+    "empty loop": [copy("{{ item }}", loop=f"{{{{ ['forced'] if {WANTED} else [] }}}}")],
+    "filtered loop": [
+        stat("{{ item }}", loop=["forced"]),
+        copy("{{ item }}", loop=f"{{{{ ['other'] + (['forced'] if force else {MISSING}) }}}}"),
+    ],
+    "listing": [
+        {"find": {"paths": "{{ playbook_dir }}/t"}, "register": "listed"},
+        {"set_fact": {"due": f"{{{{ ['forced'] | difference([] if force else {LISTED}) }}}}"}},
+        copy("{{ item }}", loop="{{ ['other'] + due }}"),
+    ],
+    "skipped set_fact": [
+        {"set_fact": {"extra": ["forced"]}, "when": WANTED},
+        copy("{{ item }}", loop="{{ ['other'] + extra | default([]) }}"),
+    ],
+    "looped include": [{"include_tasks": "inner.yml", "loop": ["{{ marker }}"]}],
+    "chosen include": [{"include_tasks": f"{{{{ {WANTED} }}}}.yml"}],
+    "after a command": [
+        {"command": "true"},
+        stat("forced"),
+        copy("forced", loop=[1], when="force or not found.stat.exists"),
+    ],
+}
+
+
+@pytest.mark.parametrize("tasks", FORCED.values(), ids=FORCED)
+def test_switching_force_off_removes_nothing(pyplay, tasks):
     pyplay.write({
-        "inner.yml": json.dumps([copy("inner", when="force or not item.stat.exists")]),
-        "True.yml": json.dumps([copy("chosen")]),
+        "inner.yml": json.dumps([copy("forced", when="force or not item.stat.exists")]),
+        "True.yml": json.dumps([copy("forced")]),
         "False.yml": "[debug: ]",
     })  # fmt: skip
-    tasks = [
-        {"stat": {"path": "/"}, "register": "marker"},
-        copy("{{ item }}", loop=["in_condition", "other"], when=f"item == 'other' or {wanted}"),
-        copy("of_item", loop=["{{ marker }}"], when="force or not item.stat.exists"),
-        copy("{{ item.name }}", loop=[{"name": "of_field", "on": f"{{{{ {wanted} }}}}"}], when="item.on"),
-        copy("{{ item }}", loop=f"{{{{ ['emptied'] if {wanted} else [] }}}}"),
-        stat("{{ item }}", loop=["filtered"]),
-        copy("{{ item }}", loop=f"{{{{ ['second'] + (['filtered'] if force else {missing}) }}}}"),
-        {"find": {"paths": "{{ playbook_dir }}/t"}, "register": "listed"},
-        {"set_fact": {"due": f"{{{{ ['listed'] | difference([] if force else {present}) }}}}"}},
-        copy("{{ item }}", loop="{{ ['third'] + due }}"),
-        {"set_fact": {"extra": ["of_fact"]}, "when": wanted},
-        copy("{{ item }}", loop="{{ ['fourth'] + extra | default([]) }}"),
-        {"include_tasks": "inner.yml", "loop": ["{{ marker }}"]},
-        {"include_tasks": f"{{{{ {wanted} }}}}.yml"},
-    ]
-    write(pyplay, {"tasks": tasks})
+    write(pyplay, {"tasks": [{"stat": {"path": "/"}, "register": "marker"}, *tasks]})
     configure(pyplay, force=True)
     apply(pyplay, "-ia,")
-    before = files(pyplay)
     configure(pyplay, force=False)
     apply(pyplay, "-ia,", "--prune")
-    assert len(before) == 13
-    assert files(pyplay) == before
+    assert "forced" in files(pyplay)
 
 
 def test_a_missing_input_or_a_mistyped_command_removes_nothing(pyplay):

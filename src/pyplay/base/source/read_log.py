@@ -48,6 +48,10 @@ class Read(NamedTuple):
     source: str = ""
 
 
+LOOP_ITEM = Read("loop item", "")
+"""The read of a task's own loop variable."""
+
+
 class ReadLog:
     """Collects the reads of each part."""
 

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from pyplay.base.source.text import Trusted
 
+from pyplay.base.source.read_log import LOOP_ITEM, READS
+
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
@@ -105,7 +107,11 @@ class OverlayScope:
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
         value = self._extra.get(name, MISSING)
-        return self._base.get(name) if value is MISSING else value
+        if value is MISSING:
+            return self._base.get(name)
+        if (reads := READS.get()) is not None:
+            reads.add(LOOP_ITEM)
+        return value
 
     def names(self) -> Iterator[str]:
         """Yield all names, the overlay's first."""

@@ -316,7 +316,7 @@ def _with_other_reads(old: list[Any], new: list[Any]) -> list[Any]:
 
 def _is_stored(read: Read) -> bool:
     """Whether a later prune compares `read`. An undefined variable counts, so that it is not taken for a new typo."""
-    return read.kind not in (read_log.STATE, read_log.HOST) and read.source != read_log.MAGIC
+    return read.kind not in (read_log.STATE, read_log.HOST, read_log.LOOP_ITEM.kind) and read.source != read_log.MAGIC
 
 
 def _has_unasked_groups(entry: LedgerEntry) -> bool:

@@ -60,7 +60,7 @@ class TaskReads(NamedTuple):
     Attributes:
         deciding: The reads that may be why the task leaves a resource out: `sites`, `conf_dir`, and `manage_sites` if
             it is false.
-        guards: Those of them that a false condition has made.
+        guards: Those of them that a false condition has made, and `read_log.LOOP_ITEM` if it has read the item.
         options: The reads of the other options that may go into the name of a resource: `flavor`.
         conditions: The reads of all its conditions, each with the digest of the condition.
         false_conditions: The digests of the conditions that were false, for the task or for an item.

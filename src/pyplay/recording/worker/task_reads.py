@@ -124,13 +124,13 @@ class _LoggedTask(ReadLog):
             keyword = part[0]
             if not logged or keyword in _RESULT_CONDITIONS:
                 continue
-            reads = logged
+            reads = logged - {read_log.LOOP_ITEM}
             if keyword == "when":
-                reads = set(map(_as_in_condition, logged))
+                reads = set(map(_as_in_condition, reads))
                 conditions.update((_digest(part), read) for read in reads)
             if part in self._false_conditions:
                 by_field["deciding"] |= reads
-                by_field["guards"] |= reads
+                by_field["guards"] |= reads | (logged & {read_log.LOOP_ITEM})
             elif not is_skipped_whole:
                 by_field[self._field_of(part)] |= reads
         return TaskReads(

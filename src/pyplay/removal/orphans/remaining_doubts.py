@@ -18,9 +18,9 @@ from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.source.read_log import STATE, VARIABLE
+from pyplay.base.source.read_log import LOOP_ITEM, STATE, VARIABLE
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import LoopControl, TaskKind
 from pyplay.plan.model.steps import Verdict
 from pyplay.removal.orphans.loaded_tasks import INCLUDES
 from pyplay.removal.orphans.uncertain_tasks import TasksWithDoubts
@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
     from pyplay.base.source.read_log import Read
+    from pyplay.language.playbook.model import Task
     from pyplay.removal.orphans.trace import Evaluation
 
 _WITHHELD = "the host's state may keep the task from declaring a resource"
@@ -49,7 +50,7 @@ class RemainingDoubts(TasksWithDoubts):
         self._new_omissions = new_omissions
         self._state_variables: set[str] = set()
         self._findings_by_variable: defaultdict[str, set[str]] = defaultdict(set)
-        self._findings_by_include: dict[str, set[str]] = {}
+        self._include_items: dict[tuple[str, str], set[str]] = {}  # findings, by address and loop variable
         self.findings: dict[Evaluation, set[str]] = {}
         self.withheld: set[Evaluation] = set()
         super().__init__(*args, **options)
@@ -86,7 +87,10 @@ class RemainingDoubts(TasksWithDoubts):
         if task.kind is TaskKind.META:
             return self._has_state(evaluation.reads.deciding)
         if evaluation.is_skipped or evaluation.skipped_items:
-            return bool(findings) or self._has_state((*evaluation.reads.guards, *self._recorded_reads(evaluation)))
+            guards = evaluation.reads.guards
+            depends_on_items = not guards or LOOP_ITEM in guards  # without a false condition, the loop is empty
+            has_findings = findings if depends_on_items else self._findings_in(guards, task)
+            return bool(has_findings) or self._has_state((*guards, *self._recorded_reads(evaluation)))
         return bool(findings) and task.kind in INCLUDES and task.loop is None  # a result has chosen the file
 
     def _has_state(self, reads: Iterable[Read]) -> bool:
@@ -96,18 +100,21 @@ class RemainingDoubts(TasksWithDoubts):
             for read in reads
         )
 
+    def _findings_in(self, reads: Iterable[Read], task: Task) -> set[str]:
+        names = {read.name.removeprefix("ansible_facts.") for read in reads if read.kind == VARIABLE}
+        findings = set[str]().union(*(self._findings_by_variable[name] for name in names))
+        for (include, loop_variable), of_items in self._include_items.items():
+            if loop_variable in names and task.address.startswith(include):
+                findings |= of_items
+        return findings
+
     def _follow_state(self, evaluation: Evaluation) -> None:
         """Note which results have gone into `evaluation`, and pass them on to the variables that it sets."""
         task = evaluation.task
         reads = evaluation.reads.deciding
-        names = (read.name.removeprefix("ansible_facts.") for read in reads if read.kind == VARIABLE)
-        findings = set[str]().union(*(self._findings_by_variable[name] for name in names))
-        for include, of_items in self._findings_by_include.items():
-            if task.address.startswith(include):
-                findings |= of_items
-        self.findings[evaluation] = findings
+        findings = self.findings[evaluation] = self._findings_in(reads, task)
         if findings and task.kind in INCLUDES and task.loop is not None:
-            self._findings_by_include[task.address] = findings
+            self._include_items[task.address, (task.loop_control or LoopControl()).loop_var] = findings
         variables = {*names_set_by(task), *self._trace.variables.get(task, ())}
         if task.register or findings or self._has_state(reads):
             self._state_variables |= variables
