@@ -166,6 +166,63 @@ def test_switching_force_off_removes_nothing(pyplay, tasks):
     assert "forced" in files(pyplay)
 
 
+def test_an_undecided_loop_counts_with_its_present_items(pyplay):
+    people = "{{ lookup('file', 'people').split() }}"
+    tasks = [
+        {"stat": {"path": "/"}, "register": "marker"},
+        {"command": "true", "delegate_to": "localhost"},
+        copy("{{ item }}", loop=people, when="item != 'root'"),
+        copy("{{ item }}.forced", loop=people, when=f"item == 'ann' or {WANTED}"),
+    ]
+    write(pyplay, {"tasks": tasks})
+    pyplay.write({"people": "root ann bob cy"})
+    configure(pyplay, force=True)
+    apply(pyplay, "-ia,")
+    pyplay.write({"people": "root ann cy"})
+    configure(pyplay, force=False)
+    apply(pyplay, "-ia,", "--prune")
+    assert {"ann", "bob", "cy", "cy.forced"} - set(files(pyplay)) == {"bob"}
+
+
+def test_an_item_may_hold_a_lookup_that_is_not_repeated(pyplay):
+    def people(*names):
+        return [{"name": name, "token": f"{{{{ lookup('pipe', 'echo {name}') }}}}"} for name in names]
+
+    write(pyplay, {"tasks": [copy("{{ item.name }}", loop="{{ people }}")]})
+    configure(pyplay, people=people("ann", "bob"))
+    apply(pyplay, "-ia,")
+    configure(pyplay, people=people("ann"))
+    check(judged(pyplay, "-ia,"), {"bob": GONE})
+
+
+def test_hosts_are_judged_apart_and_within_the_limit(pyplay):
+    write(pyplay, {"tasks": [copy("{{ inventory_hostname }}.{{ item }}", loop="{{ people | same }}")]})
+    configure(pyplay, people=["ann", "bob"])
+    apply(pyplay, "-ia,b,c")
+    configure(pyplay, people=["ann"])
+    pyplay.write({"host_vars/b.yml": "people: [ann, bob]"})
+    check(judged(pyplay, "-ia,b,c", "--limit=a,b"), {"a.bob": GONE})
+
+
+def test_a_new_file_makes_a_new_revision(pyplay):
+    write(pyplay, {"tasks": [PEOPLE]})
+    configure(pyplay, people=["ann", "bob"])
+    apply(pyplay, "-ia,")
+    pyplay.write({"host_vars/a.yml": "people: [ann]"})
+    check(judged(pyplay, "-ia,"), {"bob": GONE})
+
+
+def test_an_unchanged_project_is_not_planned_twice(pyplay):
+    write(pyplay, {"tasks": [copy("{{ item }}", loop="{{ [] | same }}")]})
+    source = "open('source').read().split() if not print('plan', file=open('calls', 'a'), flush=True) else []"
+    pyplay.write({"filter_plugins/same.py": FILTER.replace("value: value", f"value: {source}"), "calls": ""})
+    pyplay.write({"source": "ann bob"})
+    apply(pyplay, "-ia,")
+    pyplay.write({"source": "ann", "calls": ""})
+    assert judged(pyplay, "-ia,")["bob"].startswith("keep")
+    assert take_calls(pyplay).count("plan") == 1
+
+
 def test_a_missing_input_or_a_mistyped_command_removes_nothing(pyplay):
     piped = copy("{{ item }}", loop="{{ lookup('pipe', 'cat ' ~ source ~ ' 2>/dev/null; true').split() }}")
     write(pyplay, {"tasks": [copy("{{ item }}", loop="{{ people | default([]) | same }}"), piped]})

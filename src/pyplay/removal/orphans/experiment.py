@@ -135,7 +135,9 @@ class Experiment:
             findings = (step for step in steps if step.address in remaining.findings[evaluation])
             if is_item_skipped or any(_looks_at(step, entry.key.identity) for step in findings):
                 return True
-        tasks = (task for task in _tasks(remaining, claim, steps) if not _is_other_item(task.step, claim, earlier))
+        tasks = (
+            task for task in _tasks(remaining, claim, steps) if not _is_other_item(task.step, entry, claim, earlier)
+        )
         return owners.is_among(tasks, entry, claim)
 
 
@@ -159,13 +161,17 @@ def _tasks(remaining: RemainingDoubts, claim: Claim, steps: Iterable[Step]) -> I
             yield TaskWithDoubt(step, doubt)
 
 
-def _is_other_item(step: Step, claim: Claim, earlier: Declarations | None) -> bool:
-    """Whether `step` is another item of the task of `claim` or of its include, which has existed beside the claim's."""
+def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: Declarations | None) -> bool:
+    """Whether `step` is another item of the task of `claim` or of its include, and has not taken its place."""
     item = step.address + step.key
     if step.open_ended or (claim.address + claim.item).startswith(item.removesuffix("[]")):
         return False
     is_same_task = Address(stable_address(claim.address)).is_at_or_inside(stable_address(step.address))
-    return is_same_task and (earlier is None or item in earlier.items)
+    if not is_same_task or earlier is None or item in earlier.items:
+        return is_same_task
+    # The item is new, such as the key of a user who does not exist yet. It is sure to run, so if it should claim the
+    # resource after all, the apply notices that and does not prune it.
+    return entry.key in earlier.resources and step.verdict is Verdict.UNDECIDED and not step.undecided.condition
 
 
 def _looks_at(step: Step, identity: str) -> bool:

@@ -86,7 +86,7 @@ class RemainingDoubts(TasksWithDoubts):
             return True
         if task.kind is TaskKind.META:
             return self._has_state(evaluation.reads.deciding)
-        if evaluation.is_skipped or evaluation.skipped_items:
+        if evaluation.is_skipped or evaluation.reads.false_conditions:
             guards = evaluation.reads.guards
             depends_on_items = not guards or LOOP_ITEM in guards  # without a false condition, the loop is empty
             has_findings = findings if depends_on_items else self._findings_in(guards, task)

@@ -200,10 +200,11 @@ class ExpectedItem:
 
 
 def _declared(outcomes: Sequence[Outcome]) -> tuple[ResourceId, ...]:
-    """Return the resources of `outcomes`, if all of them run and have reported theirs."""
-    if not all(each.runs and each.preview.resources for each in outcomes):
+    """Return the resources of the `outcomes` that are not skipped, if all of those run and have reported theirs."""
+    running = [each for each in outcomes if each.runs is not False]
+    if not all(each.runs and each.preview.resources for each in running):
         return ()
-    declared = tuple(resource.id for each in outcomes for resource in each.preview.resources)
+    declared = tuple(resource.id for each in running for resource in each.preview.resources)
     return () if any(resource.kind == "module" for resource in declared) else declared
 
 
