@@ -9,9 +9,8 @@ from contextvars import ContextVar
 from enum import Enum
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-from pyplay.base.source.text import Trusted
-
 from pyplay.base.source.read_log import LOOP_ITEM, READS
+from pyplay.base.source.text import Trusted
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

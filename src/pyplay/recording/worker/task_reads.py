@@ -99,7 +99,7 @@ class _LoggedTask(ReadLog):
                 LOG.set(outer)
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
-        value = super().evaluate(part, function, *args)
+        value: Any = super().evaluate(part, function, *args)
         # These values can leave a resource out: a false condition, and a list such as `name: [git, jq]`.
         if part[0] == "when" and not value.holds:
             self._false_conditions.add(part)

@@ -88,8 +88,9 @@ class Experiment:
     def _planned(self, revision: str) -> tuple[Mapping[str, Declarations], frozenset[Evaluation]]:
         """Return what `revision` declares on each host, and the current evaluations that omit more than it does."""
         if revision not in self._results:
-            plan_revision = self._trace.plan_revision
-            by_host = (plan_revision and plan_revision(revision, self._coverage.plan.hosts, self._summary)) or {}
+            by_host: dict[str, Declarations] = {}
+            if plan_revision := self._trace.plan_revision:
+                by_host = plan_revision(revision, self._coverage.plan.hosts, self._summary) or by_host
             new_omissions = frozenset(
                 evaluation
                 for host, earlier in by_host.items()

@@ -10,6 +10,7 @@ import os
 import pickle
 import signal
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.base.config.settings import load_settings
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
+_STATE = ".pyplay"  # the first apply creates this directory
 _OPTIONS_OF_REVISION = ("playbooks", "inventory", "extra_vars", "module_path", "become", "become_user", "become_method")
 
 
@@ -98,7 +100,7 @@ def _is_current(revision: Revision, options: dict[str, Any]) -> bool:
         return (
             revision.is_checked_out(options)
             and list(options["inventory"]) == list(revision.options["inventory"])
-            and not any(map(os.path.exists, absent))
-            and all(set(os.listdir(path)) - {".pyplay"} <= set(names) for path, names in listings)  # noqa: PTH208
+            and not any(Path(path).exists() for path in absent if _STATE not in Path(path).parts)
+            and all(set(os.listdir(path)) - {_STATE} <= set(names) for path, names in listings)  # noqa: PTH208
         )
     return False
