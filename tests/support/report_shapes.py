@@ -138,6 +138,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
         "h",
         ["h"],
         entries.values(),
+        lambda: cast("Any", SimpleNamespace(settles=lambda *_: False)),
     )
     removals = decide(entries.values(), view.ends, view.wanted, rules, with_data=False)
     keep_shared(removals, ["h", "alias"], ledger.entries, plan)

@@ -34,7 +34,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.recording.git import Git
     from pyplay.removal.execute.remover import Remover
-    from pyplay.removal.orphans.experiment import Experiment
     from pyplay.removal.orphans.loaded_tasks import LoadedTasks
     from pyplay.removal.orphans.remaining_doubts import RemainingDoubts
     from pyplay.removal.orphans.trace import Evaluation, Trace
@@ -118,13 +117,6 @@ class PlanCoverage:
     def _created(self, create: Callable[..., T], missing: MissingInputs) -> T:
         limit = "--limit excludes some hosts" if self._remover.is_limited else ""
         return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
-
-    @cached_property
-    def experiment(self) -> Experiment:
-        """What settles the doubts of the plan."""
-        from pyplay.removal.orphans.experiment import Experiment  # noqa: PLC0415  # only if there is a doubt
-
-        return Experiment(self, self._trace, self._remover.ledger)
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""

@@ -40,7 +40,7 @@ NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
 
 
 class Declarations(NamedTuple):
-    """What the plan of a revision has found on one host. An *item* is a task's address, with its loop key if any.
+    """What the plan of a revision has found on one host. Items are named by their task's address and loop key.
 
     Attributes:
         resources: The resources that it declares. A user comes with the groups that are declared for it.

@@ -28,11 +28,12 @@ from pyplay.removal.orphans.evidence import Evidence, Ruling, judge
 from pyplay.removal.orphans.possible_owners import PossibleOwners
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
+    from collections.abc import Callable, Collection, Iterable, Iterator
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.plan.model.steps import Step
     from pyplay.removal.orphans.coverage import PlanCoverage
+    from pyplay.removal.orphans.experiment import Experiment
 
 
 _MAY_BE_SAMPLE = 16  # if `Claim.along` has this many resources, it may be a sample of a longer list
@@ -44,8 +45,14 @@ class ScopeClaims:
     """Compares the planned steps of `hosts` with the ledger's `entries` for one machine or endpoint."""
 
     def __init__(
-        self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[LedgerEntry]
+        self,
+        coverage: PlanCoverage,
+        scope: str,
+        hosts: Iterable[str],
+        entries: Collection[LedgerEntry],
+        experiment: Callable[[], Experiment],
     ) -> None:
+        self._experiment = experiment
         self._coverage = coverage
         self._entries = entries
         self.stack = coverage.stack
@@ -206,7 +213,7 @@ class ScopeClaims:
     def _is_settled(self, entry: LedgerEntry, claim: Claim) -> bool:
         key = entry.key, claim.order
         if key not in self._settled:
-            self._settled[key] = self._coverage.experiment.settles(self.owners, entry, claim, set())
+            self._settled[key] = self._experiment().settles(self.owners, entry, claim, set())
         return self._settled[key]
 
     def is_unwanted(self, entry: LedgerEntry, claim: Claim) -> bool:
@@ -219,7 +226,7 @@ class ScopeClaims:
         coverage = self._coverage
         if coverage.records.of(entry, claim) is None or coverage.newer_checkout(entry, claim):
             return False
-        return not self.owners.doubt(entry, claim) or coverage.experiment.settles(self.owners, entry, claim, groups)
+        return not self.owners.doubt(entry, claim) or self._experiment().settles(self.owners, entry, claim, groups)
 
     def _is_managed_elsewhere(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the plan, or a task of another playbook or host, manages the resource besides `claim`."""

@@ -8,7 +8,7 @@ because a variable is missing. Such a resource is kept, and the user gets the do
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.plan.model.steps import Basis, Plan
     from pyplay.recording.controller.last_declared import ClaimId
     from pyplay.removal.execute.remover import Remover
+    from pyplay.removal.orphans.experiment import Experiment
     from pyplay.removal.orphans.trace import Trace
     from pyplay.run.project import Project
 
@@ -62,6 +63,12 @@ def search_ledger(
     causes = None
     existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
 
+    @cache
+    def experiment() -> Experiment:
+        from pyplay.removal.orphans.experiment import Experiment  # noqa: PLC0415  # only if there is a doubt
+
+        return Experiment(coverage, trace, ledger)
+
     def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
         is_named = claim.stack == basis.stack and coverage.covers(claim) and prunes and existing.has(entry)
         return is_named or remover.may_take_data(basis.stack, entry, claim)
@@ -74,7 +81,7 @@ def search_ledger(
         recorded = view.entries(scope) if with_members else view.entries_without_members(scope)
         left_keys = {key for key, entry in recorded.items() if entry.ended}
         entries = reopened(recorded.values(), is_asked_for)
-        in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries)
+        in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
         found = _removals_in_scope(remover, in_scope, entries, existing)
         if found:
             from pyplay.removal.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
