@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
 
     from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Basis, Plan
     from pyplay.recording.controller.last_declared import ClaimId
     from pyplay.removal.execute.remover import Remover
@@ -62,12 +63,7 @@ def search_ledger(
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
     causes = None
     existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
-
-    @cache
-    def experiment() -> Experiment:
-        from pyplay.removal.orphans.experiment import Experiment  # noqa: PLC0415  # only if there is a doubt
-
-        return Experiment(coverage, trace, ledger)
+    experiment = cache(partial(_new_experiment, coverage, trace, ledger))
 
     def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
         is_named = claim.stack == basis.stack and coverage.covers(claim) and prunes and existing.has(entry)
@@ -124,6 +120,12 @@ def search_ledger(
         removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
     )
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
+
+
+def _new_experiment(coverage: PlanCoverage, trace: Trace, ledger: Ledger) -> Experiment:
+    from pyplay.removal.orphans.experiment import Experiment  # noqa: PLC0415  # only if there is a doubt
+
+    return Experiment(coverage, trace, ledger)
 
 
 def _covered_scopes(remover: Remover, stack: str, acted_on: Collection[str]) -> set[str]:
