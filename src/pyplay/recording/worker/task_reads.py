@@ -99,13 +99,16 @@ class _LoggedTask(ReadLog):
                 LOG.set(outer)
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
-        value: Any = super().evaluate(part, function, *args)
-        # These values can leave a resource out: a false condition, and a list such as `name: [git, jq]`.
+        value = super().evaluate(part, function, *args)
+        self._note_value(part, value)
+        return value
+
+    def _note_value(self, part: Part, value: Any) -> None:
+        """Note the values that can leave a resource out: a false condition, and a list such as `name: [git, jq]`."""
         if part[0] == "when" and not value.holds:
             self._false_conditions.add(part)
         elif part[0] == "option" and is_list(value):
             self._lists.add(part)
-        return value
 
     def _with_reads(self, result: TaskResult) -> TaskResult:
         reads = self._summary(result)
