@@ -9,6 +9,7 @@ from contextvars import ContextVar
 from enum import Enum
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
+from pyplay.base.source.read_log import LOOP_ITEM, READS
 from pyplay.base.source.text import Trusted
 
 if TYPE_CHECKING:
@@ -105,7 +106,11 @@ class OverlayScope:
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
         value = self._extra.get(name, MISSING)
-        return self._base.get(name) if value is MISSING else value
+        if value is MISSING:
+            return self._base.get(name)
+        if (reads := READS.get()) is not None:
+            reads.add(LOOP_ITEM)
+        return value
 
     def names(self) -> Iterator[str]:
         """Yield all names, the overlay's first."""
