@@ -4,7 +4,7 @@ import json
 import subprocess
 
 import pytest
-from rollbacks import CANARY, Site, everywhere
+from rollbacks import CANARY, SITE, Site, everywhere
 
 pytestmark = pytest.mark.long
 ONE_HOST = ("--limit", "a")
@@ -52,6 +52,18 @@ def test_an_unaffected_host_keeps_its_values_and_is_not_drained(site):
     site.apply("one", "-e", "v=2", more=more)
     said = site.rollback().out
     assert (site.files["b.peers"], site.log) == ("abc id-a 1", ["drain b 1", "enable b"])
+    assert "no longer runs" not in said
+
+
+def test_an_unaffected_host_skips_a_registered_health_check(site):
+    check = '{name: Health, shell: "echo health {{ inventory_hostname }} >>{{ top }}/log", register: h, until: not h.rc}'
+    playbook = SITE.replace("- {name: Enable", f"- {check}\n        - {{name: Enable")
+    for text in ("one", "{{ 'two' if inventory_hostname == 'b' else 'one' }}"):
+        site.run.write({"app.j2": text, "site.yml": playbook})
+        assert site.run("apply", "site.yml", "--auto-approve").code == 0
+    (site.top / "log").write_text("")
+    said = site.rollback().out
+    assert site.log == ["drain b 0", "restart b one", "health b", "enable b"]
     assert "no longer runs" not in said
 
 

@@ -72,5 +72,6 @@ def test_a_rollback_does_not_change_the_machine_that_a_host_has_left(lab) -> Non
         assert run.code == 0, run.out + run.err
     lab.exec("h1", "printf reused >/tmp/moved", check=True)
     run = lab.pyplay("rollback", "--auto-approve")
-    assert (run.code, "error[machine-replaced]" in run.err) == (1, True), run.out + run.err
+    assert run.code == 0, run.out + run.err
+    assert "v0" in str(lab.exec("h2", "cat /tmp/moved; rm /tmp/moved"))
     assert "reused" in str(lab.exec("h1", "cat /tmp/moved; rm /tmp/moved"))

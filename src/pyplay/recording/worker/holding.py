@@ -21,7 +21,6 @@ from pyplay.calls.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import TaskKind
-from pyplay.language.playbook.sections import Section
 from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
@@ -33,6 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
 
     from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.playbook.sections import Section
     from pyplay.ledger.store.sql import Ledger
     from pyplay.recording.worker.claiming import Claimant
     from pyplay.tasks.context import TaskContext
@@ -75,6 +75,8 @@ class Holding:
     """Decides in a worker what the revision's tasks may change.
 
     Attributes:
+        drains: The `pre_tasks` and `post_tasks` of rolling plays.
+        draining_plays: The addresses of the rolling plays that have `pre_tasks`.
         touched: The resources that the runs have changed.
         transient: Those that an apply changes and changes back, as a drain does.
         rewritten: The files and trees that they have changed as a whole, as keys of paths. All in them is touched.
@@ -90,6 +92,8 @@ class Holding:
 
     ledger: Ledger
     roles: Roles
+    drains: Section
+    draining_plays: Collection[str]
     touched: Collection[Key]
     transient: Collection[Key]
     rewritten: set[Key]
@@ -113,7 +117,7 @@ class Holding:
             return task
         traits = traits_of(task.resolved_action)
         if contacts_host or traits.waits:
-            is_drain = play.serial and task.address in Section((*play.pre_tasks, *play.post_tasks))
+            is_drain = task.address in self.drains
             gives_value = task.register and (never_changed(task) or not is_drain) and not traits.waits
             is_checked = self.roles.reads_all and traits.may_manage and not (traits.is_third_party or is_drain)
             if host in self._silent or not (is_read(task) or gives_value or is_checked):
@@ -131,9 +135,8 @@ class Holding:
         if task.run_once not in (None, False) and not roles.affected.isdisjoint(hosts_in("ansible_play_batch")):
             return False
         if play.id not in self._running_plays:
-            drains = play.serial and any(block.tasks for block in play.pre_tasks)
             is_unaffected = (roles.affected | roles.elsewhere).isdisjoint(hosts_in("ansible_play_hosts_all"))
-            self._running_plays[play.id] = is_unaffected and not drains
+            self._running_plays[play.id] = is_unaffected and play.address not in self.draining_plays
         return not (host in roles.reached and self._running_plays[play.id])
 
     def reverts_before(self, item: ItemRun, machine: Callable[[], str]) -> list[Resource]:

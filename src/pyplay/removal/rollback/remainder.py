@@ -94,5 +94,8 @@ def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: Plann
         return False
     if earlier is None or entry is None or goal.key not in planned.uses:
         return True
-    is_unpacked = entry.run == run or not kind_of(goal.key.kind).saves_nothing
+    last = goal.records[-1]
+    # An archive may have got other contents under its old name. Then only unpacking it again restores them.
+    has_same_name = not last.is_removal and last.entry.claims[0].arguments == earlier.arguments
+    is_unpacked = entry.run == run or not (kind_of(goal.key.kind).saves_nothing and has_same_name)
     return is_unpacked and any(claim.arguments == earlier.arguments for claim in entry.claims)

@@ -17,6 +17,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import timed_name
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.sections import Section
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
@@ -55,6 +56,9 @@ if TYPE_CHECKING:
     from pyplay.removal.rollback.shares import Share
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+
+_MOST_HELD = 20
+"""The most held resources that a preview names for one host."""
 
 
 class Reverts:
@@ -98,11 +102,14 @@ class Reverts:
         changed = [each for each in changes.records if each.change is not Change.NONE or each.is_removal]
         claims = (each.entry.claims[0] for each in changed)
         plays = [play.address for play in project.loader.plays.values()]
+        rolling = [play for play in project.loader.plays.values() if play.serial]
         added = [goal for goal in self._goals.values() if _may_fail_its_task(goal) and goal.key not in self._transient]
         self._assumed = {goal.key for goal in added}
         self.holding = Holding(
             ledger=self._ledger,
             roles=self._roles,
+            drains=Section(block for play in rolling for block in (*play.pre_tasks, *play.post_tasks)),
+            draining_plays={play.address for play in rolling if any(block.tasks for block in play.pre_tasks)},
             touched={each.entry.key for each in changed},
             transient=self._transient,
             rewritten={file_of(key) for key, goal in self._goals.items() if _is_rewritten(goal)},
@@ -329,6 +336,7 @@ class Reverts:
         """Yield what the revision would change although the runs have not, or only that of it which has `drifted`."""
         held = {key: use for key, use in self._planned.held.items() if key not in self._goals}
         held = {key: use for key, use in held.items() if file_of(key) not in self._goals}
+        held = {key: use for key, use in held.items() if use.host not in self._roles.elsewhere}
         entries = {
             key: entry for scope in {key.scope for key in held} for key, entry in self._ledger.entries(scope).items()
         }
@@ -338,7 +346,9 @@ class Reverts:
             has_drifted = entry is not None and bool(drifted_attributes(entry, use.resource.before))
             if drifted == (has_drifted and self.subject.named is not None):
                 names[use.host].append(describe(entry or LedgerEntry(key=key, secret=use.resource.secret)))
-        return by_hosts("Changed outside an apply, and not rolled back, on" if drifted else "Held as it is on", names)
+        if drifted:
+            return by_hosts("Changed outside an apply, and not rolled back, on", names)
+        return by_hosts("Held as it is on", {host: [join_names(own, _MOST_HELD)] for host, own in names.items()})
 
 
 def run_in_order(project: Project) -> None:

@@ -217,7 +217,8 @@ class _LedgerPlanning:
         requested = self._request_replacements()
         self._note_new_workspace()
 
-        trace = Trace(project, partial(self._plan_revision, checkout.root))  # the evidence for orphans
+        # The trace is the evidence for orphans. A rollback goes by its records, and has no doubts to settle.
+        trace = Trace(project, None if self._view.holding else partial(self._plan_revision, checkout.root))
         applied = AppliedSteps(ledger, stack)
         plan, guards = self._probe_hosts(playbooks, applied, trace)
 
