@@ -344,6 +344,7 @@ def carry_out(
     from pyplay.planning.controller.apply.run_apply import apply_plan  # noqa: PLC0415
     from pyplay.planning.controller.apply.summary import warn_of_new_hosts  # noqa: PLC0415
     from pyplay.planning.worker.apply.task_checks import ApplyOptions  # noqa: PLC0415
+    from pyplay.removal.api import report_left_access  # noqa: PLC0415
 
     options = ApplyOptions(
         strict=request.strict,
@@ -383,6 +384,7 @@ def carry_out(
             )
             if code == 0:
                 _check_removed_for_drift(project, console, plan)
+                code = report_left_access(project, console, plan.orphans)  # the apply itself counts as a success
         if options.is_saved and code != INTERRUPTED:
             warn_of_new_hosts(project, plan)
         return code

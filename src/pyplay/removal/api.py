@@ -9,6 +9,7 @@ rollback   `Reverts` adds to a plan what newer revisions have added, which its a
 
 from pyplay.removal.destroy_operation import Destroying, open_destroy, refuse_stale
 from pyplay.removal.execute.remover import FAILED, Remover
+from pyplay.removal.left_access import report_left_access
 from pyplay.removal.orphans.trace import Trace
 from pyplay.removal.prune_plan import check_options, restricting_option, with_removals
 from pyplay.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
@@ -21,6 +22,6 @@ from pyplay.removal.undo_operation import Undoing, open_lockout_undo, open_undo
 __all__ = [
     "DECLINED", "FAILED", "RESTORE_FILES_OPTION", "Destroying", "Remover", "Reverts", "TaskOutcome", "Trace",
     "Undoing", "check_options", "name_suspects", "open_destroy", "open_lockout_undo", "open_undo",
-    "playbooks_of_run", "prune", "prune_batch", "refuse_stale", "remove_old_resources", "restricting_option",
-    "with_removals",
+    "playbooks_of_run", "prune", "prune_batch", "refuse_stale", "remove_old_resources", "report_left_access",
+    "restricting_option", "with_removals",
 ]  # fmt: skip

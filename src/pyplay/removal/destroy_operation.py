@@ -37,7 +37,7 @@ from pyplay.removal.common.batches import Schedule, batch_notes, combined
 from pyplay.removal.common.dispositions import describe
 from pyplay.removal.common.existing import ExistingResources, check_names
 from pyplay.removal.common.retention import PlannedResources, decide
-from pyplay.removal.common.selection import Selection, count_left, left_note, reopened, with_commands
+from pyplay.removal.common.selection import Selection, count_left, existing_command, left_note, reopened, with_commands
 from pyplay.removal.common.stack_notes import stack_notes
 from pyplay.removal.execute.actions import with_actions
 from pyplay.removal.execute.notifying import RemovalHandlers, naming_handlers, unless_warned, with_all_handlers
@@ -193,7 +193,10 @@ class Destroying:
             *batch_notes(self._batches(removals), "destroy"),
             *left_note(left),
         )
-        orphans = Orphans(removals=tuple(removals), prunes=True, notes=notes, defers_handlers=True)
+        command = existing_command(self._request, "destroy")
+        orphans = Orphans(
+            removals=tuple(removals), prunes=True, notes=notes, existing_command=command, defers_handlers=True
+        )
         return with_commands(orphans, self._request, stack)
 
     def planned(self) -> Orphans:

@@ -24,18 +24,19 @@ from pyplay.plan.render.access_lines import controls_access
 from pyplay.recording.controller.last_declared import LastWanted
 from pyplay.recording.worker.protection import check_removals, refuse
 from pyplay.removal.common.existing import check_names
-from pyplay.removal.common.selection import suspects_note
+from pyplay.removal.common.selection import existing_command, suspects_note
 from pyplay.removal.execute.actions import with_actions
 from pyplay.removal.execute.notifying import with_handlers
 from pyplay.removal.execute.probing import probe
 from pyplay.removal.execute.probing_existing import probe_orphans
 from pyplay.removal.execute.remover import Remover
+from pyplay.removal.left_access import with_left_access
 from pyplay.removal.orphans.search import search_ledger
 from pyplay.removal.remaining_files import notes_on, remaining_files, removed_from
 from pyplay.removal.rolling_prune import rolling_notes, with_rolling_plays
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -60,7 +61,7 @@ def restricting_option(project: Project) -> str:
 def check_options(project: Project) -> None:
     """Raise OptionsError if `--prune` or its related options are used in a combination that cannot work."""
     args = project.request
-    check_names((*args.prune_existing, *project.settings.prune_existing))
+    check_names(args.prune_existing, project.settings.prune_existing)
     if args.prune and (option := restricting_option(project)):
         message = f"--prune cannot be used with {option}: finding orphans needs a plan of the whole playbook"
         raise OptionsError.of("prune-option", message, help=f"remove {option}; you can still select hosts with --limit")
@@ -85,7 +86,10 @@ def with_removals(
             plan, orphans=replace(plan.orphans, notes=(*plan.orphans.notes, *notes_on(files)), remaining_files=paths)
         )
     notes = (*plan.orphans.notes, *rolling_notes(removals))
-    return replace(plan, orphans=replace(plan.orphans, removals=(*removals, *kept_for_doubt), notes=notes))
+    command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
+    orphans = replace(plan.orphans, removals=(*removals, *kept_for_doubt), notes=notes, existing_command=command)
+    plan = replace(plan, orphans=orphans)
+    return replace(plan, orphans=with_left_access(remover, plan, basis)) if orphans.prunes else plan
 
 
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
@@ -186,10 +190,21 @@ def _earlier_suspects(ledger: Ledger, plan: Plan, stack: str) -> list[LedgerEntr
 
 def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
     """Raise LedgerError if more resources would be pruned in one scope than `max_prune` allows."""
+    if excess := _over_max_prune(project, (removal for removal in removals if removal.changes)):
+        scope, count, max_prune = excess
+        message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {max_prune}"
+        hint = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
+        raise LedgerError.of("max-prune", message, help=hint)
+
+
+def _max_prune_with_existing(project: Project, removals: Sequence[Removal]) -> int | None:
+    """Return the `--max-prune` that a prune needs if it also takes what existed before the first apply."""
+    excess = _over_max_prune(project, (each for each in removals if each.changes or each.advice.existing_name))
+    return excess[1] if excess else project.request.max_prune
+
+
+def _over_max_prune(project: Project, removals: Iterable[Removal]) -> tuple[str, int, int] | None:
+    """Return the scope with the most `removals`, their number and `max_prune`, if they exceed that."""
     max_prune = project.settings.max_prune if project.request.max_prune is None else project.request.max_prune
-    counts = Counter(removal.key.scope for removal in removals if removal.changes and not removal.is_implied)
-    for scope, count in counts.most_common(1):
-        if 0 < max_prune < count:
-            message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {max_prune}"
-            hint = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
-            raise LedgerError.of("max-prune", message, help=hint)
+    counts = Counter(removal.key.scope for removal in removals if not removal.is_implied)
+    return next(((scope, count, max_prune) for scope, count in counts.most_common(1) if 0 < max_prune < count), None)

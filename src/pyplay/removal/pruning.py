@@ -21,7 +21,7 @@ from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_machine
 from pyplay.recording.controller.last_declared import LastWanted
 from pyplay.recording.controller.pending_work import pending_store
 from pyplay.removal.common.batches import RemovalBatch, Schedule
-from pyplay.removal.common.dispositions import describe
+from pyplay.removal.common.dispositions import describe, unless_superseded
 from pyplay.removal.common.needs import needs_of
 from pyplay.removal.common.order import in_order
 from pyplay.removal.common.selection import suspects_note, undo_command
@@ -289,7 +289,8 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
     """
     for scope, group in by_scope(removals).items():
         entries = remover.ledger.entries(scope)
-        planned = [_unless_gone(removal, entries.get(removal.key), run) for removal in group]
+        states = {entry.key.id: entry.attributes for entry in entries.values() if entry.run == run}
+        planned = [unless_superseded(_unless_gone(each, entries.get(each.key), run), states) for each in group]
         applied = (entry for entry in entries.values() if entry.run == run and entry.attributes is not None)
         needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
         wanted_again = _first_wanted_again(planned, entries, needed, run)

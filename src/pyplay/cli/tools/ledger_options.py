@@ -25,7 +25,7 @@ PRUNE_EXISTING = option(
     is_newer=True,
     multiple=True,
     metavar="NAME",
-    help="Also remove resources of this role, task or key that existed before the first apply; repeatable.",
+    help="Also remove what existed before the first apply, by role, task, key or '*'; repeatable.",
 )
 PRUNE = (
     o.option("--prune", is_flag=True, help="Remove or restore resources that no task declares any longer."),

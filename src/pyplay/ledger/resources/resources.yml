@@ -124,7 +124,6 @@ pyplay_resources:
     kind: git_setting
     identity: [scope=system, repo|file, name]
     harmless: [value, add_mode, list_all]
-    created: {diff: '"before": "\\n"'}
     undo:
       remove: {state: absent}
       if_unchanged: true
@@ -295,6 +294,8 @@ pyplay_resources:
     needs: {postgresql_role: roles|role}
     endpoint: *postgresql
     replicated: true
+    # Grants overlap, so revoking one could take a privilege that another task grants to a role which stays.
+    undo: {remove: {state: absent, fail_on_role: false}, only_with: postgresql_role}
   community.postgresql.postgresql_schema:
     kind: postgresql_schema
     identity: [login_db|db|database=postgres, name|schema]

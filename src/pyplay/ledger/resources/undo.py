@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 SHAPE = (
     "{remove: {state: absent}}; the other keys are restore, options and same (lists), roll_back and unless (mappings), "
-    "and data and if_unchanged (booleans)"
+    "data and if_unchanged (booleans), and only_with (a kind)"
 )
 
 
@@ -33,6 +33,8 @@ class UndoRule:
         data: Whether the resource holds data, so that it is removed only with `--with-data`.
         if_unchanged: Whether the resource is removed only if the original call would change nothing now.
         unless: The option values for which the rule does not apply, because removal would not be safe.
+        only_with: The kind of a resource that this one needs, and that cannot be removed before it. This one is then
+            removed together with that resource, whoever has created it, and otherwise only by its exact key.
     """
 
     remove: bool | Mapping[str, Any] = False
@@ -43,6 +45,7 @@ class UndoRule:
     data: bool = False
     if_unchanged: bool = False
     unless: Mapping[str, Sequence[Any]] = field(default_factory=dict[str, Any])
+    only_with: str = ""
 
 
 def _are_names(value: Any) -> bool:
@@ -57,6 +60,7 @@ _SHAPES: dict[str, Callable[[Any], bool]] = {
     **dict.fromkeys(("remove", "roll_back"), _are_options),
     **dict.fromkeys(("restore", "options", "same"), _are_names),
     **dict.fromkeys(("data", "if_unchanged"), lambda value: isinstance(value, bool)),
+    "only_with": lambda value: isinstance(value, str),
     "unless": lambda value: is_map(value) and _are_names(list(value)) and all(map(is_list, value.values())),
 }
 

@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 
 IS_PUBLIC = "_is_public"
 """The key of a removal's diff that says whether the file is world-readable."""
+NO_LONGER_EXISTS = "it no longer exists"
+"""The reason to forget a resource that was to be removed."""
 
 
 class Disposition(StrEnum):
@@ -128,6 +130,7 @@ class Removal:
         former: The attributes to restore.
         found: For a file, its content and who could read it before the first change that is reverted. Only that
             content may get more readers than the file has now.
+        unpacked: For a path that a newer archive has overwritten, its content according to that archive's manifest.
         kept: The digests under which the ledger stores the undo data, oldest first.
         new_claim: If the resource is kept because another one needs it, the new claim that ties it to that one.
             A directory is thus kept for a managed file in it, and goes when the file goes.
@@ -156,6 +159,7 @@ class Removal:
     rule: UndoRule = field(default_factory=UndoRule)
     former: Attributes | None = None
     found: Attributes | None = None
+    unpacked: str = ""
     kept: tuple[str, ...] = ()
     new_claim: Claim | None = None
     preserved: Preserved = NOTHING_PRESERVED
@@ -267,9 +271,13 @@ class Orphans:
     which stay only because a newer git checkout has asked for their resources.
 
     `destroy_command` and `forget_command` begin the command lines that are suggested for the resources that remain.
+    `existing_command` removes those that existed before the first apply. It is empty if it would need a `-e` value.
     With `defers_handlers`, the handlers only become pending.
 
     `remaining_files` has the machine and path of each file that a removed task has created. A prune names it once.
+
+    `left_access` has the lines that name the orphans which still grant access after the prune, and `access_advice`
+    those that say what to do about them.
     """
 
     removals: tuple[Removal, ...] = ()
@@ -278,8 +286,11 @@ class Orphans:
     unwanted: tuple[tuple[str, int], ...] = ()
     destroy_command: str = ""
     forget_command: str = ""
+    existing_command: str = ""
     defers_handlers: bool = False
     remaining_files: tuple[tuple[str, str], ...] = ()
+    left_access: tuple[str, ...] = ()
+    access_advice: tuple[str, ...] = ()
 
     @property
     def has_work(self) -> bool:

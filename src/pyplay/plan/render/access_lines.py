@@ -58,6 +58,11 @@ def controls_access(resource: ResourceId) -> bool:
     return _syntax_of(resource) is not None
 
 
+def lists_logins(resource: ResourceId) -> bool:
+    """Like `controls_access`, without crontabs."""
+    return _syntax_of(resource) in (_SUDO_RULE, _PUBLIC_KEY)
+
+
 def public_syntax(resources: Iterable[ResourceId]) -> re.Pattern[str]:
     """Return the syntax of the lines that are public in each of `resources`. A public key is so in any file."""
     syntaxes = set(map(_syntax_of, resources))

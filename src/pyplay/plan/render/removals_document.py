@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.shown import attributes_of
-from pyplay.plan.model.removals import IS_PUBLIC, Disposition, Orphans, Removal
+from pyplay.plan.model.removals import IS_PUBLIC, NO_LONGER_EXISTS, Disposition, Orphans, Removal
 from pyplay.plan.render.access_lines import public_line, public_syntax
 from pyplay.plan.render.private_files import counted
 from pyplay.report.masking import mask_texts
@@ -52,7 +52,7 @@ def orphans_document(
             diff = diff_text(hide(dict(removal.probe.diff)), **context)
             is_shown = shows_private or removal.probe.diff.get(IS_PUBLIC)
             syntax = public_syntax([removal.key.id])
-            if not removal.remains:
+            if removal.changes or not removal.remains:
                 item["diff"] = diff if is_shown else counted(diff, syntax)
             elif line := _only_removed_line(diff) if is_shown else public_line(_only_removed_line(diff), syntax):
                 item["label"] = f"'{line}' in {hide(removal.key.id.file)}"
@@ -72,12 +72,18 @@ def orphans_document(
     if any(removal.sealed for removal in shown):
         notes += _OTHER_KEY
     counts = Counter(removal.disposition for removal in shown)
-    return {
+    document: dict[str, Any] = {
         "prunes": orphans.prunes,
         "totals": {disposition.value: counts[disposition] for disposition in _SHOWN},
         "groups": groups,
         "notes": hide(notes),
     }
+    if orphans.existing_command and any(removal.remains and removal.advice.existing_name for removal in shown):
+        document["existing_command"] = hide(orphans.existing_command)
+    if orphans.left_access:
+        document["left_access"] = hide([*orphans.left_access])
+        document["access_advice"] = hide([*orphans.access_advice])
+    return document
 
 
 def _only_removed_line(diff: str) -> str:
@@ -98,7 +104,7 @@ def pending_work_document(pending: Mapping[str, Sequence[PendingWork]]) -> list[
 
 def _commands(orphans: Orphans, removal: Removal, scopes: Iterable[str]) -> dict[str, str]:
     """Return the commands that remove and forget the resource of `removal` in `scopes`, if it stays or fails."""
-    if not removal.remains and not removal.probe.is_refused:
+    if removal.changes or not (removal.remains or removal.probe.is_refused):
         return {}
     keys = [shlex.quote(removal.entry.shown._replace(scope=scope).pattern) for scope in scopes]
     commands = {"forget_command": " ".join((orphans.forget_command, *keys))}
@@ -149,6 +155,8 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         if removal.advice.declared_by:
             document["declared_by"] = hide(removal.advice.declared_by)
             document["prune_existing"] = hide(removal.advice.existing_name)
+    if removal.gone and removal.reason == NO_LONGER_EXISTS:
+        document["gone"] = True
     if removal.existing and removal.changes:
         document["existing"] = True
     if removal.loss and removal.changes:

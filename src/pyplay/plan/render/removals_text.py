@@ -60,6 +60,7 @@ _IN_BATCH = "runs in the host's batch"
 _MAX_CAUSES = 10
 _MAX_KINDS = 4
 _MAX_EXISTING = 6  # the resources that one line names; -v lists all
+_MAX_GONE = 3
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
@@ -119,7 +120,7 @@ def _style_of(removal: JsonObject) -> str:
 
 
 def cause_lines(output: Output, document: JsonObject, command: str, *, is_probed: bool = True) -> list[str]:
-    """Return what leads the summary of `command`: the removals by cause, what is lost, and what may lock pyplay out."""
+    """Return what leads the summary of `command`: the removals by cause, what is lost, and risks to access."""
     styles = _styles_of(document, is_probed=is_probed)
     hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by their counted removals, and the cause
     for group in document["groups"]:
@@ -145,7 +146,7 @@ def cause_lines(output: Output, document: JsonObject, command: str, *, is_probed
         needed = join_names([*dict.fromkeys(_name_of(each) for _, each in risks)])
         lines.append(f"Warning: this may lock you out of {affected}. Logging in or using sudo may require {needed}.")
         lines.append("Make sure you have other access, or keep those resources with `lifecycle: {destroy: false}`.")
-    return list(map(one_line, lines))
+    return list(map(one_line, (*lines, *document.get("left_access", ()), *document.get("access_advice", ()))))
 
 
 def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -> Iterator[str]:
@@ -158,14 +159,14 @@ def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -
     for (owner, has_advice), left in sorted(by_owner.items(), key=lambda pair: pair[0]):
         hosts = host_names.of([*dict.fromkeys(host for hosts, _ in left for host in hosts)])
         resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
-        names = sorted({removal["prune_existing"] for _, removal in left})
-        options = " ".join(f"--prune-existing {shlex.quote(name)}" for name in names)
-        advice = f" To remove: {options}" if has_advice else ""
-        yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}).{advice}"
-    if any(has_advice for _, has_advice in by_owner):
-        yield f"You can add --prune-existing to `pyplay {command}` now or later. -v lists each resource."
+        note = "" if has_advice else "; needs its key"
+        yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}{note})."
+    if "existing_command" in document:
+        yield f"To remove what is known to be safe, now or later: {document['existing_command']}"
+    elif any(has_advice for _, has_advice in by_owner):
+        yield f"To remove what is known to be safe, add --prune-existing '*' to `pyplay {command}`, now or later."
     if not all(has_advice for _, has_advice in by_owner):
-        yield "A package, or anything else that the system may need, is removed only by its key."
+        yield "A package, or anything else that the system may need, is removed only by its key. -v lists them."
 
 
 def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:
@@ -190,6 +191,10 @@ def removal_lines(
 ) -> Iterator[Line]:
     """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
     implied_counts: Counter[str] = Counter()  # by task
+    gone = [each.get("label", each["id"]) for each in removals if _is_gone_path(each)]
+    if len(gone) > 1 and not output.verbosity:
+        yield title("=", f"{len(gone)} paths no longer exist: {join_names(gone, _MAX_GONE)}; -v lists them", "", "")
+        removals = [each for each in removals if not _is_gone_path(each)]
     for removal in removals:
         yield from _action_lines(removal, "before_destroy")
         is_plain = _style_of(removal) in ("remove", "return") and not (removal["reason"] or "loss" in removal)
@@ -206,6 +211,10 @@ def removal_lines(
         is_in_batch = {name: "in_batch" in removal for removal in removals for name in removal.get(key, ())}
         for name, in_batch in is_in_batch.items():
             yield title(sign, f"handler: {name}", colour, _IN_BATCH if in_batch and key == "handlers" else note)
+
+
+def _is_gone_path(removal: Mapping[str, Any]) -> bool:
+    return removal["kind"] == "path" and "gone" in removal and _style_of(removal) == "stay"
 
 
 def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:

@@ -15,22 +15,22 @@ stays for as long as one of them stays.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.base.dataclass import replace
 from pyplay.calls.protocol import IDS
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
-from pyplay.ledger.resources.kinds import KINDS
+from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import resource_name
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.plan.model.removals import Disposition, Removal
-from pyplay.removal.common.needs import is_ssh_server, needs_of
+from pyplay.removal.common.needs import is_ssh_server, needs_of, users_of
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.ledger.resources.model import Attributes, ResourceId
 
 Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
@@ -130,6 +130,28 @@ def forced(removal: Removal) -> Removal:
 def as_existing(removal: Removal) -> Removal:
     """Return `removal` changed so that it removes a resource that existed before, unless that has changed since."""
     return replace(removal, disposition=Disposition.REMOVE, existing=True, former=None, reason="", remains=False)
+
+
+def unless_superseded(removal: Removal, states: Mapping[ResourceId, Attributes | None]) -> Removal:
+    """Return `removal`, changed so that it does nothing if the tasks of the same apply take away what it works on.
+
+    That is the file of a line, a directory above a path, or the user as whom the removal runs. `states` has the
+    attributes with which the tasks leave their resources.
+    """
+    if not removal.changes or removal.returns:
+        return removal
+    for user in users_of(removal.claim.route):
+        if user in states and states[user] is None:
+            return left_in_place(replace(removal, former=None), "a task removes the user who would have to revert it")
+    file = removal.key.id.file
+    paths = needs_of(removal.key.id, ()) if file.startswith("/") else ()
+    for path in (each for each in paths if each.kind == "path"):
+        expected = "file" if path.identity == file else "directory"
+        is_container = path.identity != file or kind_of(removal.key.kind).is_part  # an ACL may be on a directory
+        if is_container and (states.get(path) or {}).get("type", expected) != expected:
+            reason = f"another task replaces its {expected}"
+            return replace(removal, disposition=Disposition.FORGET, reason=reason, former=None, gone=True)
+    return removal
 
 
 def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:

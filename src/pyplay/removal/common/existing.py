@@ -1,7 +1,7 @@
 """`--prune-existing NAME`, which removes resources that existed before the first apply.
 
 pyplay has no evidence that the playbook made such a resource: deleting a task may also mean "stop managing this". So
-the user names a role, a task or a resource key, and may use `*`.
+the user names a role, a task or a resource key, and may use `*`. A `*` alone stands for the name of every task.
 
 A role, a task or a pattern stands only for what is known to be safe:
 
@@ -29,25 +29,33 @@ from pyplay.removal.common.needs import is_ssh_server
 from pyplay.removal.common.system_files import is_drop_in, is_system_path
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Collection, Iterable, Iterator
 
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.removals import Removal
 
+EVERY_TASK = "*"
 _SYSTEM_IDS = (range(1000), range(60001, 65536))  # such accounts, like `nobody`, come with the system or a package
 # The firewall and its default policy outlast their role. Without the role's rules, they would block every service.
 _FIREWALL_RULES = ("iptables", "ufw_rule")
 _KEY_COLON = re.compile(r":(?!\s)")  # unlike the colon in `nginx : Install`
 
 
-def check_names(names: Iterable[str]) -> None:
-    """Raise OptionsError if one of `names` would match every resource, or all those of a host or a kind."""
-    for name in names:
+def check_names(names: Iterable[str], settings: Collection[str] = ()) -> None:
+    """Raise OptionsError if a name would match all resources of a host or a kind.
+
+    `names` come from the command line, and may have `EVERY_TASK`. The `settings` may not, since no one confirms them.
+    """
+    if EVERY_TASK in settings:
+        message = f"the setting prune_existing cannot have '{EVERY_TASK}', because it applies to every future prune"
+        hint = f"list roles, tasks or keys there, or pass --prune-existing '{EVERY_TASK}' on the command line"
+        raise OptionsError.of("prune-option", message, help=hint)
+    for name in {*names, *settings} - {EVERY_TASK}:
         last_part = _KEY_COLON.split(name, 2)[-1]
         if not last_part.strip("*/: "):
             message = f"--prune-existing needs the name of a role, a task or a resource, and '{name}' names none"
-            hint = "deleting a task can also mean that you only stop managing its resources, so name those to remove"
+            hint = f"name what to remove, or pass '{EVERY_TASK}' for all orphans that are known to be safe to remove"
             raise OptionsError.of("prune-option", message, help=hint)
 
 
@@ -89,7 +97,7 @@ class ExistingResources:
             return removal
         matched_by = "" if any(_is_exact_key(entry, name) for name in names) else names[0]
         # If no task has declared the content of a file, the host has nothing to compare it with.
-        force = _is_file(entry) and not self._is_declared_whole(removal)
+        force = _is_file(entry) and not is_declared_whole(self._ledger, entry, removal.claims)
         return replace(as_existing(removal), matched_by=matched_by, force=force)
 
     def advised(self, removal: Removal, role: str) -> Removal:
@@ -112,36 +120,37 @@ class ExistingResources:
     def _allows(self, removal: Removal, name: str) -> bool:
         """Whether `name`, which matches the resource of `removal`, is precise enough to delete it."""
         entry = removal.entry
-        if not _is_removable(removal) or not (self._is_declared_whole(removal) or _spells_out(entry, name)):
-            return False
-        return _is_exact_key(entry, name) or _is_safe(removal, name)
+        is_meant = is_declared_whole(self._ledger, entry, removal.claims) or _spells_out(entry, name)
+        return _is_removable(removal) and is_meant and (_is_exact_key(entry, name) or _is_safe(removal, name))
 
     def _stays_unnamed(self, removal: Removal) -> bool:
         """Whether `removal` leaves its resource for lack of a name, and not for a reason that needs its own line."""
         is_data = removal.rule.data and _is_removable(removal)
         return not is_data and not self.applied_to(removal).existing
 
-    def _is_declared_whole(self, removal: Removal) -> bool:
-        """Whether the tasks of `removal` ask for the resource itself, and do not merely use or adjust it."""
-        entry, kind = removal.entry, removal.key.kind
-        attributes = entry.attributes or {}
-        claims = [claim for claim in removal.claims if claim.present and not (claim.implied or claim.handler)]
-        watched = {name for claim in claims for name in claim.watched}
-        if not claims or kind.endswith("package"):
-            return False
-        if _is_file(entry):
-            return "content" in watched
-        if kind == "service":
-            return any(attributes.get(name) in ("started", True) for name in watched & {"state", "enabled"})
-        if id_option := kind_of(kind).number_option:  # a user or a group
-            only_joins_groups = bool(watched) and all(name.startswith(MEMBERSHIP) for name in watched)
-            number = attributes.get(id_option)
-            is_regular = isinstance(number, int) and not any(number in ids for ids in _SYSTEM_IDS)
-            return not only_joins_groups and (is_regular or any(map(self._asks_for_system_account, claims)))
-        return True
 
-    def _asks_for_system_account(self, claim: Claim) -> bool:
-        return bool(read_boolean((self._ledger.arguments(claim.arguments) or {}).get("system")))
+def is_declared_whole(ledger: Ledger, entry: LedgerEntry, claims: Iterable[Claim]) -> bool:
+    """Whether the tasks of `claims` declare the resource itself, and do not merely use or adjust it."""
+    kind, attributes = entry.key.kind, entry.attributes or {}
+    claims = [claim for claim in claims if claim.present and not (claim.implied or claim.handler)]
+    watched = {name for claim in claims for name in claim.watched}
+    if not claims or kind.endswith("package"):
+        return False
+    if _is_file(entry):
+        return "content" in watched
+    if kind == "service":
+        return any(attributes.get(name) in ("started", True) for name in watched & {"state", "enabled"})
+    if kind_of(kind).number_option:  # a user or a group
+        only_joins_groups = bool(watched) and all(name.startswith(MEMBERSHIP) for name in watched)
+        system_options = ((ledger.arguments(claim.arguments) or {}).get("system") for claim in claims)
+        return not only_joins_groups and (not has_system_id(entry) or any(map(read_boolean, system_options)))
+    return True
+
+
+def has_system_id(account: LedgerEntry) -> bool:
+    """Whether a user or a group has the ID of a system account, or an unknown one."""
+    number = (account.attributes or {}).get(kind_of(account.key.kind).number_option)
+    return not isinstance(number, int) or any(number in ids for ids in _SYSTEM_IDS)
 
 
 def with_existing_name(removal: Removal, name: str) -> Removal:
@@ -153,7 +162,7 @@ def _is_safe(removal: Removal, name: str) -> bool:
     """Whether the system can do without the resource, as far as its location and the matching `name` tell."""
     entry, kind = removal.entry, removal.key.kind
     file, file_type = removal.key.id.file, (entry.attributes or {}).get("type")
-    if kind == "mount" or is_ssh_server(entry.key):
+    if kind == "mount" or is_ssh_server(entry.key) or removal.rule.only_with:
         return False
     if kind == "sudoers_rule" or not is_system_path(file):  # such a rule is a file in sudoers.d
         return True
@@ -161,7 +170,8 @@ def _is_safe(removal: Removal, name: str) -> bool:
         return not removal.rule.data  # it goes only if it is empty
     if file == removal.key.identity:
         return is_drop_in(file, is_link=file_type == "link")
-    return name in _task_names(entry) or (kind != "part" and is_drop_in(file))  # a line, or a job in cron.d
+    is_task_name = name in _task_names(entry) or (name == EVERY_TASK and bool(_task_names(entry)))
+    return is_task_name or (kind != "part" and is_drop_in(file))  # a line, or a job in cron.d
 
 
 def _is_removable(removal: Removal) -> bool:

@@ -25,6 +25,8 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
     contains `resource` itself.
     """
     needs = set(stated)
+    if resource.kind == "postgresql_grant":  # its task states all its roles, but each role has its own grant
+        needs = {need for need in needs if resource.identity.endswith(f":{need.identity}")}
     paths = [candidate.identity for candidate in (resource, *needs) if kind_of(candidate.kind).is_container]
     if resource.kind == "mount":
         _fstab, _, mount_point = resource.identity.partition("#")

@@ -21,7 +21,7 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import Claim, LedgerEntry, Ownership
-from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.plan.model.removals import NOTHING_PRESERVED, Disposition, Preserved, Removal
@@ -30,17 +30,19 @@ from pyplay.removal.common.dispositions import (
     Rules,
     as_existing,
     describe,
+    forced,
     keep_for,
     keeps_its_dependencies,
     left_in_place,
     other_claims,
     own_disposition,
+    unless_superseded,
 )
 from pyplay.removal.common.needs import is_unit_file, needs_of, users_of
 from pyplay.removal.common.order import in_order
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
     from pyplay.ledger.resources.model import Resource, ResourceId
 
@@ -103,8 +105,9 @@ def decide(
     scope.staying |= {removal.key.id: removal.claim.stack for removal in sealed}
     kept = [*sealed, *scope.keep_needed(orphans, _undecided_dependencies(orphans) if is_probed else ())]
     not_kept = {name: removal for name, removal in orphans.items() if name not in scope.staying}
-    leaving = [scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)]
-    return [*releases, *kept, *in_order(leaving, depends_on)]
+    leaving = {removal.key.id: scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)}
+    leaving |= {removal.key.id: removal for removal in _attached_to(leaving, by_id.values(), rules)}
+    return [*releases, *kept, *in_order(leaving.values(), depends_on)]
 
 
 def _own_group(user: Removal, entries: Mapping[ResourceId, LedgerEntry]) -> LedgerEntry | None:
@@ -121,6 +124,24 @@ def _own_group(user: Removal, entries: Mapping[ResourceId, LedgerEntry]) -> Ledg
     return group if group.claims and all(claim.implied for claim in group.claims) else None
 
 
+def _attached_to(
+    leaving: Mapping[ResourceId, Removal], entries: Iterable[LedgerEntry], rules: Rules
+) -> Iterator[Removal]:
+    """Yield a removal for each resource that goes with one of `leaving`, as a grant does with its role.
+
+    That includes the resources which an earlier prune has left. `UndoRule.only_with` says which they are.
+    """
+    removed = {name for name, removal in leaving.items() if removal.disposition is Disposition.REMOVE}
+    for entry in entries:
+        needed = removed.intersection(entry.needs) if entry.key.kind not in KINDS else ()
+        if needed and (entry.ended or entry.key.id in leaving):
+            claims = entry.last_claims
+            removal = own_disposition(replace(entry, claims=claims, ended=()), claims, rules, with_data=False)
+            kinds = {name.kind for name in needs_of(entry.key.id, needed)}
+            if removal.rule.only_with in kinds and not removal.has_destroy_false:
+                yield forced(removal)
+
+
 def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
     """Return `removals`, adjusted for the resources that are forgotten, and so stay on the host.
 
@@ -128,7 +149,11 @@ def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Remova
     came with any forgotten resource.
     """
     result = dict(removals)
-    pending = [removal for removal in removals.values() if keeps_its_dependencies(removal)]
+    pending = [
+        removal
+        for removal in removals.values()
+        if keeps_its_dependencies(removal) and (removal.has_destroy_false or not removal.rule.only_with)
+    ]
     while pending:
         dependent = pending.pop()
         for name in needs_of(dependent.key.id, dependent.entry.needs):
@@ -185,6 +210,7 @@ class _ScopeDecider:
         self._entries = entries
         self._ending = ending
         self._wanted = wanted
+        self._planned_states = {name: resource.after for name, resource in wanted.resources.items()}
         self._remaining_claims = {name: other_claims(entry, ending[name]) for name, entry in entries.items()}
         self.staying: dict[ResourceId, str] = {}
         for name, claims in self._remaining_claims.items():
@@ -294,7 +320,7 @@ class _ScopeDecider:
         def would_harm_dependent(name: ResourceId) -> bool:
             """A dependency may be restored, unless it is the file of which `dependent` is a part."""
             if orphans[name].disposition is Disposition.REMOVE:
-                return True
+                return not (name.kind == "user" and orphans[name].force)  # a file can do without its owner's account
             return orphans[name].changes and dependent in self._parts.get(name.identity, NOTHING_PRESERVED)
 
         return sorted(filter(would_harm_dependent, needs & orphans.keys()))
@@ -308,6 +334,7 @@ class _ScopeDecider:
             removal = replace(removal, preserved=self._services_and_packages if is_dependency else self._services)
         if kind == "sudoers_rule" and any(file.identity in self._wanted.whole for file in removal.entry.needs):
             return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
+        removal = unless_superseded(removal, self._planned_states)
         if not kind_of(kind).is_part or not removal.changes:
             return removal
         file = _file_of(removal.key.id)

@@ -22,7 +22,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key, Ownership
 from pyplay.recording.edit.editing import as_stored, matches, matching_entries
 from pyplay.removal.common.dispositions import describe, forced
-from pyplay.removal.common.existing import ExistingResources
+from pyplay.removal.common.existing import EVERY_TASK, ExistingResources
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 
 PRE_POST_OPTION = "--run-pre-post-tasks"
 _LEDGER_OPTIONS = ("vault_id", "vault_password_file", "ask_vault_pass", "workspace")
+_BECOME_OPTIONS = ("become", "become_user", "become_method")
 _HOST_OPTIONS = (
     "inventory", "module_path", "connection", "user", "private_key", "connection_password_file", "become_password_file",
     "ask_pass", "ask_become_pass", "extra_vars",
@@ -167,6 +168,19 @@ def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
     for entry in entries:
         words += ["--only", entry.shown.pattern]
     return shlex.join(words)
+
+
+def existing_command(request: RunRequest, operation: str, max_prune: int | None = None) -> str:
+    """Return the command that repeats `request`, and also removes the orphans that existed before the first apply.
+
+    It is "" if `request` has a `-e NAME=VALUE`, which is not repeated: an apply without it would do something else.
+    """
+    if not all(value.startswith("@") for value in request.extra_vars):
+        return ""
+    request = replace(request, prune_existing=[*dict.fromkeys((*request.prune_existing, EVERY_TASK))])
+    names = (*_HOST_OPTIONS, *_LEDGER_OPTIONS, *_BECOME_OPTIONS, "stack", "limit", "with_data", "prune_existing")
+    limit = () if max_prune is None else ("--max-prune", str(max_prune))
+    return shlex.join(("pyplay", operation, *request.playbooks, *_options(request, names), *limit))
 
 
 def suspects_note(request: RunRequest, orphans: Sequence[LedgerEntry]) -> tuple[str, ...]:

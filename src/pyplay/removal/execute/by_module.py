@@ -158,10 +158,12 @@ class ModuleUndo:
                 self._args[option] = unit
 
     async def unreached(self, remote: Remote) -> list[str]:
-        """Read the resource again, and return the attributes that lack the value which the call was to give them."""
+        """Read a service again, and return the attributes that lack the value which the call was to give them."""
         resources = (await self._call(remote, self._args)).resources
         found = next((each.before for each in resources if each.id == self._removal.key.id), None) or {}
-        return [name for name, value in self._undo_options.items() if found.get(name, value) != value]
+        names = [name for name, value in self._undo_options.items() if found.get(name, value) != value]
+        # A unit that did not exist before has no former value for `enabled`, and a static one cannot be disabled.
+        return [name for name in names if self._removal.former or name == "state"]
 
     def _known(self, former: Attributes) -> dict[str, Any]:
         """Return those of the `former` attributes whose values are known."""
@@ -328,6 +330,9 @@ class ModuleUndo:
         # The module fails, or has skipped the trial. An undo may succeed once something else is back.
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
+            # A grant has gone with its table or database. If that is wrong, the server refuses to drop the role.
+            if removal.rule.only_with and not removal.returns and "does not exist" in failed.quote:
+                return RemovalAnswer(Status.GONE)
             if removal.returns or (removal.former and removal.rule.roll_back):
                 return _cannot_return_yet(failed.quote)
             return failed

@@ -19,7 +19,7 @@ from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.resources.model import DIGESTS, Change, Resource
 from pyplay.ledger.writer import store_undo_data
-from pyplay.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
+from pyplay.plan.model.removals import NO_LONGER_EXISTS, Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.removal.common.dispositions import (
     FORCE,
     WITH_DATA,
@@ -59,7 +59,7 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
         removal = removal.with_probe(diff=outcome.diff, contents=outcome.contents, may_lock_out=outcome.may_lock_out)
         return replace(removal, reason=outcome.reason, loss=outcome.loss)
     if outcome.status is Status.GONE:
-        reason = "it no longer exists" if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
+        reason = NO_LONGER_EXISTS if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
         return replace(removal, disposition=Disposition.FORGET, reason=reason, gone=True)
     for key in dependents_named(removal, outcome):
         dependent = entries.get(key)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.readings import FILE_ATTRIBUTES, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.runs import read_runs
 from pyplay.plan.model.removals import Disposition
@@ -23,12 +24,33 @@ if TYPE_CHECKING:
 
 def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) -> list[Removal]:
     """Like `probe`. A resource that existed before stays if its host shows that it is not safe to delete."""
+    removals = _with_unpacked_contents(remover.ledger, removals)
     probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
     refused = {each.key for each in probed if _is_needed_to_log_in(each) or (_is_refused(each) and _was_changed(each))}
     if refused:  # the other removals may depend on these
         removals = [_without_deleting(each) if each.key in refused else each for each in removals]
         probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
     return _with_tried_advice(remover, probed)
+
+
+def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals`, in which a path has the content that the newest of their archives has unpacked over it.
+
+    An archive reports only its new members, so the entry of an overwritten one still describes the first release.
+    """
+    archives = [each.entry for each in removals if each.key.kind == "archive" and each.stops_managing]
+    unpacked: dict[Key, tuple[str, str]] = {}  # the run and the content
+    for archive in sorted(archives, key=lambda entry: entry.run):
+        manifest = None if archive.accepted else manifest_of(archive, ledger.content)
+        for path, state in (manifest or {}).items():
+            content = state[FILE_ATTRIBUTES.index("content")] or ""
+            unpacked[archive.key._replace(kind="path", identity=path)] = archive.run, content
+    result: list[Removal] = []
+    for removal in removals:
+        run, content = unpacked.get(removal.key, ("", ""))
+        is_overwritten = removal.disposition is Disposition.REMOVE and run > removal.entry.run  # runs sort by time
+        result.append(replace(removal, unpacked=content) if is_overwritten else removal)
+    return result
 
 
 def _with_tried_advice(remover: Remover, removals: Sequence[Removal]) -> list[Removal]:

@@ -44,6 +44,7 @@ from pyplay.removal.common.rules import bare_name
 from pyplay.removal.common.undo_data import undo_data_of
 from pyplay.removal.execute.by_module import ModuleUndo, creating_call, failure
 from pyplay.removal.execute.lockout import may_grant_sudo, with_lockouts
+from pyplay.removal.execute.masked_errors import masked_error
 from pyplay.removal.execute.outcomes import UNREACHABLE, save_changes, transaction_of
 from pyplay.removal.execute.trust import safe_route, untrusted_creator
 from pyplay.removal.execute.undo_module import (
@@ -61,6 +62,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.calls.direct_mode import DirectAccess
+    from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.tasks.actions.base import Remote
@@ -69,6 +71,7 @@ if TYPE_CHECKING:
 
 _MAX_CALL_BYTES = 4_000_000  # the size at which a call of the undo module is split
 _MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C
+_CALL_ERRORS = (AuthorError, BadResourceError, BecomeError, RunnerError)
 _OTHER_ACCOUNT = "the resource was created in a different account or region; check the environment and the profile"
 _UNKNOWN_ACCOUNT = (
     "the resource was not found, but may be in another account or region; if it was deleted, run `pyplay ledger forget`"
@@ -111,6 +114,7 @@ class RemovalCall:
         # Filled while the removals are made.
         self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
         self._user_directories: dict[str, dict[str, str]] = {}  # by scope
+        self._unsettled_services: dict[Key, tuple[Remote, ModuleUndo]] = {}  # those that are not as their calls said
         self._is_retrying = False  # whether all removals have had their first attempt
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
@@ -136,7 +140,26 @@ class RemovalCall:
             for number, answer in zip(waiting, answers, strict=False):
                 outcomes[number] = answer
             has_progressed = any(answer.is_complete for answer in answers)
-        return outcomes
+        pairs = zip(self._removals, outcomes, strict=False)
+        return [await self._service_failure(removal) or outcome for removal, outcome in pairs]
+
+    async def _service_failure(self, removal: Removal) -> RemovalAnswer | None:
+        """Return a failure if the service of `removal` is still not as wanted, now that all removals are made.
+
+        A socket or a timer starts a stopped service again, until its own unit or its package is gone.
+        """
+        if removal.key not in self._unsettled_services:
+            return None
+        remote, call = self._unsettled_services[removal.key]
+        try:
+            if await call.unreached(remote):
+                await call.repeat(remote)
+                if names := await call.unreached(remote):
+                    reason = f"the module reported success, but `{names[0]}` is not restored"
+                    return RemovalAnswer(Status.FAILED, reason)
+        except (HostUnreachable, *_CALL_ERRORS) as error:
+            return failure({"msg": error})
+        return None
 
     async def _log_in_ahead(self, connect: DirectAccess) -> None:
         """Become each user that the removals need while that still works, and keep those sessions."""
@@ -163,9 +186,9 @@ class RemovalCall:
                     answers = await self._remove_with_actions(connect, removals, items)
                 except HostUnreachable as error:
                     return [*outcomes, replace(failure({"msg": error}), reason=UNREACHABLE)]
-                except (AuthorError, BadResourceError, BecomeError, RunnerError) as error:
+                except _CALL_ERRORS as error:
                     answers = [failure({"msg": error})] * len(removals)
-                outcomes += answers
+                outcomes += map(self._with_masked_error, removals, answers)
                 answered = zip(removals, answers, strict=False)
                 # A failure holds up nothing in check mode. Nor does a resource that has not come back, which is retried
                 # later.
@@ -178,6 +201,14 @@ class RemovalCall:
                 if failed or len(answers) < len(removals):
                     break  # group the remaining removals anew
         return outcomes
+
+    def _with_masked_error(self, removal: Removal, answer: RemovalAnswer) -> RemovalAnswer:
+        """If `answer` quotes an error, return it with that error in its `reason`, and without the task's secrets."""
+        arguments = self._arguments(removal) if answer.status is Status.FAILED and answer.quote else None
+        if arguments is None:
+            return answer
+        error = masked_error(answer.quote, removal, arguments)
+        return replace(answer, reason=f"{answer.reason}: {error}" if answer.reason else error, quote="")
 
     async def _remove_with_actions(
         self, connect: DirectAccess, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
@@ -365,10 +396,8 @@ class RemovalCall:
             linking = await set_links("all" if links and is_changed else "dangling")
         if not linking.is_complete:
             return linking
-        # A unit that did not exist before has no former value for `enabled`, and a static one cannot be disabled.
-        unreached = await call.unreached(remote) if is_changed and not self._check else []
-        if unreached := [name for name in unreached if removal.former or name == "state"]:
-            return RemovalAnswer(Status.FAILED, f"the module reported success, but `{unreached[0]}` is not restored")
+        if is_changed and not self._check and await call.unreached(remote):
+            self._unsettled_services[removal.key] = remote, call
         return replace(outcome, status=Status.DONE) if is_changed or linking.status is Status.DONE else outcome
 
     async def _restore_apt_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:

@@ -28,6 +28,7 @@ from pyplay.removal.execute.by_module import MAX_REASON_LENGTH, with_loss
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.resources.model import Resource
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.transport.shipping.build import BuiltModule
@@ -68,10 +69,19 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "applied": applied,
         "former": former,
         "found": removal.found,
+        "recorded_file": _recorded_file(entry),
+        "unpacked": removal.unpacked,
         "kept": undo_data,
         "creator": creator,
         "neighbours": removal.preserved,
     }
+
+
+def _recorded_file(entry: LedgerEntry) -> str:
+    """Return the real path of a file that the identity of `entry` names by its user, as in `~ann/.ssh/…`, or ""."""
+    user, _, in_home = entry.key.id.file.partition("/")
+    paths = [need.identity for need in entry.needs if need.kind == "path" and need.identity.endswith(f"/{in_home}")]
+    return paths[-1] if paths and user.startswith("~") else ""
 
 
 def size_of(item: Mapping[str, Any]) -> int:

@@ -21,7 +21,7 @@ from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import HostPlan, Plan, Step
 from pyplay.recording.controller.last_declared import LastWanted
 from pyplay.recording.controller.read_records import ReadRecord, ReadRecords, task_digest
-from pyplay.removal.orphans.evidence import Evidence
+from pyplay.removal.orphans.evidence import Evidence, Reason
 from pyplay.removal.orphans.missing_inputs import InputComparison, MissingInputs
 from pyplay.removal.orphans.trace import entered_by
 
@@ -91,7 +91,7 @@ class PlanCoverage:
             self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
         missing_inputs = self._missing_inputs[record, sources]
         if missing_inputs not in self._tasks_with_doubts:
-            limit = "--limit excludes some hosts" if remover.is_limited else ""
+            limit = Reason.LIMITED if remover.is_limited else ""
             self._tasks_with_doubts[missing_inputs] = TasksWithDoubts(
                 remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing_inputs, limit=limit
             )

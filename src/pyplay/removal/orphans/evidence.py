@@ -23,6 +23,9 @@ class Reason(StrEnum):
     NOT_ASKED_FOR = "no longer declared by its task"
     HOST_HAS_LEFT = "its host is still in the inventory, but no longer in the play"
     UNDECIDED = "the task's result is not known until apply"
+    LIMITED = "--limit excludes some hosts"
+    NOT_REACHED = "the task was not reached"
+    RUN_ONCE = "the task has `run_once`, and was evaluated on another host"
     NO_RECORD = "the ledger has no record of the task's inputs"
 
 

@@ -21,6 +21,7 @@ from pyplay.plan.model.basis import hosts_by_scope, planned_hosts
 from pyplay.plan.model.removals import Advice, Disposition, Orphans, Removal
 from pyplay.plan.model.steps import Verdict
 from pyplay.recording.git import git_of
+from pyplay.removal.common.access import grants_access
 from pyplay.removal.common.batches import Schedule, playbook_rollouts
 from pyplay.removal.common.existing import ExistingResources
 from pyplay.removal.common.needs import needs_of
@@ -169,11 +170,12 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
 def _with_commands(remover: Remover, staying: Sequence[Removal], existing: ExistingResources) -> Iterator[Removal]:
     """Yield those of `staying` that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
 
-    An observed resource gets no such line, and is yielded only if the user has named it among the `existing` ones.
+    An observed resource gets no such line, and is yielded only if it grants access, or is among the `existing` ones.
     But it keeps what it needs, as `~/.profile` keeps its owner's account. So the first line that it would block names
     it, too. That drops its claim, and leaves it on the host.
     """
-    yield from (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED and existing.has(kept.entry))
+    unchanged = (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED)
+    yield from (kept for kept in unchanged if existing.has(kept.entry) or grants_access(remover.ledger, kept.entry))
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
     entries_by_command = [[kept.entry] for kept in listed]

@@ -43,7 +43,6 @@ _UNFINISHED = {
     Verdict.CONTINGENT: "the task runs only after a failure",
 }
 _ONLY_IF_NOTIFIED = "the handler runs only when notified"
-_NOT_REACHED = "the task was not reached"
 _NOT_TARGETED = "the play does not target the host now, but may later, because {}"
 
 
@@ -133,7 +132,7 @@ class TasksWithDoubts:
             if task in self._loaded.handlers:
                 self._pass_on([task], _ONLY_IF_NOTIFIED)
             elif task not in self._evaluated and task.play_id in played:
-                self._pass_on([task], _NOT_REACHED, doubts_unnamed=False)
+                self._pass_on([task], Reason.NOT_REACHED, doubts_unnamed=False)
 
     def _follow_run(self, project: Project) -> None:
         """Add the plays and evaluations in the order of the run, since each casts doubt only on what comes after it."""
@@ -329,7 +328,7 @@ class TasksWithDoubts:
                 include = self._loaded.include_of(task.address)
                 # If the host has not entered its file, the task has a doubt only if the include itself has one.
                 if include is None or include.content in entered or was_cut_short:
-                    yield _Candidate(task, _NOT_REACHED)
+                    yield _Candidate(task, Reason.NOT_REACHED)
 
     def _doubt_of_run_once(self, task: Task) -> str:
         """Return the doubt of a `run_once` task on the hosts that did not run it."""
@@ -337,7 +336,7 @@ class TasksWithDoubts:
             return self._limit
         evaluations = [evaluation for evaluation in self._trace.evaluations if evaluation.task is task]
         is_switched_off = all(each.is_skipped and not self._doubt_by_evaluation[each] for each in evaluations)
-        return "" if is_switched_off else "the task has `run_once`, and was evaluated on another host"
+        return "" if is_switched_off else Reason.RUN_ONCE
 
 
 def _doubt_about_imports(loaded: LoadedTasks) -> str:

@@ -11,7 +11,7 @@ import os
 import re
 
 from pyplay.remote.module_utils import edit_lock, files
-from pyplay.remote.module_utils.examining import ufw
+from pyplay.remote.module_utils.examining import existence, ufw
 from pyplay.remote.module_utils.resources import path
 from pyplay.remote.module_utils.resources.part import identity_of
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
@@ -24,14 +24,15 @@ class DeclaredResources:
     """The resources of one call. Create this object before the module runs, so that it sees the earlier state.
 
     `terms` holds the controller's instructions for the call. `terms["wish"]` is the desired state, which the controller
-    derived from the declaration and the call's arguments. It is None if the module has no declaration.
+    derived from the declaration and the call's arguments. It is None if the module has no declaration. `args` are those
+    arguments.
     """
 
-    def __init__(self, terms, check):
+    def __init__(self, terms, args, check):
         self.desired, self.paths = terms["wish"], Paths(terms["predicted"])
         self.file = self.access_rules = None
         whole_file = self.desired and self.desired["whole_file"]
-        self.is_new_file = bool(whole_file) and os.path.isabs(whole_file) and not os.path.lexists(whole_file)
+        self.is_new = bool(whole_file) and os.path.isabs(whole_file) and not os.path.lexists(whole_file)
         self.ufw = ufw.Rules() if self.desired and self.desired["kind"] == "ufw_rule" else None
         if self.desired and self.desired["file"]:
             try:
@@ -42,10 +43,12 @@ class DeclaredResources:
             except (OSError, UnknownHomeError):  # the module reports the error
                 self.desired = None
             else:
-                self.is_new_file = self.file.before is None
+                self.is_new = self.file.before is None
                 if self.desired["kind"] == "postgresql_access_rule" and not check:
                     self.access_rules = _count_rules(real)
                 self.file.reads += map(self.paths.real, self.desired["paths"])
+        if self.desired and self.desired["present"] and not self.is_new:
+            self.is_new = existence.is_missing(self.desired["kind"], args, self.file.identity if self.file else "")
 
     def entries(self, result, check):
         """Return the entries for the module's `result`."""
@@ -108,7 +111,7 @@ class DeclaredResources:
         if not desired["present"]:
             return "remove"
         signs = desired["created"].get(name, {})
-        is_new = self.is_new_file or any(re.search(signs[key], json.dumps(result.get(key))) for key in signs)
+        is_new = self.is_new or any(re.search(signs[key], json.dumps(result.get(key))) for key in signs)
         return "create" if is_new or (self.ufw and self.ufw.has_gained(result, check)) else "update"
 
 

@@ -80,10 +80,10 @@ def _final_output(call, run_module, terms):
         run_module()
 
     if terms.get("approved", {}).get("settled") and terms["knows_check_mode"] and not check:
-        final = _judge_dry_run(_run_and_add_entries(dry_run, terms, check=True), Approval(terms["approved"]))
+        final = _judge_dry_run(_run_and_add_entries(dry_run, terms, args, check=True), Approval(terms["approved"]))
         if final is not None:
             return final
-    output = _run_and_add_entries(run_module, terms, check)
+    output = _run_and_add_entries(run_module, terms, args, check)
     if terms.get("measure") and output.result is not None:
         files = [entry["id"] for entry in output.result[RESOURCES] if entry["kind"] == "path"]
         output.result[BARRIERS] = barriers_of(files, args, output.result)
@@ -118,8 +118,8 @@ def _switch_to_check_mode(call, args):
         os.mkdir(call.folder, 0o700)
 
 
-def _run_and_add_entries(run_module, terms, check):
-    declared = DeclaredResources(terms, check)
+def _run_and_add_entries(run_module, terms, args, check):
+    declared = DeclaredResources(terms, args, check)
     recorder = FileRecorder(declared.file) if declared.file and not check else None
     output = _run(run_module)
     if output.result is not None:

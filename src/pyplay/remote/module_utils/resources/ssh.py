@@ -6,8 +6,9 @@ Their identities are `FILE#FINGERPRINT` and `FILE#HOST TYPE`, where TYPE is the 
 import base64
 import hashlib
 import os
+from functools import partial
 
-from pyplay.remote.module_utils import accounts, files, replacing
+from pyplay.remote.module_utils import accounts, files, host_key_lines, replacing
 from pyplay.remote.module_utils.resources import part
 from pyplay.remote.module_utils.resources.path import path_target, want_attributes, with_parents
 from pyplay.remote.module_utils.resources.survey import local_paths
@@ -82,27 +83,28 @@ class AuthorizedKeys(part.PartSurvey):
         return lambda identity: part.observe_with(cls.select, identity)
 
 
+def _select_host(selector: str, lines: list, server: str = "") -> "dict | None":
+    """Return the attributes of a host's keys. If the selector names a key type, only keys of that type count.
+
+    `server` is the host's name as a task has spelled it, which matters only for a hashed line.
+    """
+    name, _, kind = selector.partition(" ")
+    rows = filter(None, map(host_key_lines.parse, lines))
+    own = [row for row in rows if host_key_lines.matches_host(row[1], server or name) and kind in ("", row[2])]
+    return part.content_of([" ".join((row[0], name, row[3])) for row in own])
+
+
 class KnownHost(part.PartSurvey):
     """The survey for the module `known_hosts`."""
 
     kind = "known_host"
-    select = None  # the module's own code finds a host's keys, so a removal has only the saved edits
+    select = staticmethod(_select_host)
     exact = False
-
-    def _select(self, selector, lines):
-        """Return the attributes of a host's keys. If the selector names a key type, only keys of that type count."""
-        name, _, kind = selector.partition(" ")
-        rows = [
-            row
-            for row in map(self.code["parse"], lines)
-            if row and self.code["matches_host"](row[1], self.args["name"])
-        ]
-        return part.content_of([" ".join((row[0], name, row[3])) for row in rows if kind in ("", row[2])])
 
     def targets(self):
         """Return the host's key, and the file if that is new."""
-        self.select = self._select
-        kinds = {row[2] for row in map(self.code["parse"], (self.args["key"] or "").split("\n")) if row}
+        self.select = partial(_select_host, server=self.args["name"])
+        kinds = {row[2] for row in map(host_key_lines.parse, (self.args["key"] or "").split("\n")) if row}
         selector = self.args["name"].lower() + (" " + kinds.pop() if len(kinds) == 1 else "")
         target = self.part(self.paths.real(self.args["path"]), selector)
         return self.with_file([target], creates=self.present, makes_parents=True)

@@ -26,9 +26,11 @@ def undo(context, item):
     name, selector = part.split(item["id"])
     if item["kind"] == "cron" and not name.startswith("/"):
         return _undo_in_crontab(context, item, name)
-    if item["id"].startswith("~"):
-        if name.startswith("~"):  # the user is gone
+    if name.startswith("~"):  # the user is gone, but the home may remain
+        name = item.get("recorded_file")
+        if not name or item["returns"]:
             return _without_file(item)
+    elif item["id"].startswith("~"):
         home = os.path.expanduser(item["id"].partition("/")[0])
         name = os.path.join(os.path.realpath(home), os.path.relpath(name, home))
     undo_live_state = partial(survey_of(item["kind"]).undo_live_state, context, item, selector)
@@ -167,7 +169,7 @@ def _revert_part(text, item):
 
     calls = [json_text.read(decode(unpack(packed))) for packed in item["kept"].get("edits", ())]
     reverted = edits.revert_all(text, calls)
-    if survey_of(item["kind"]).select is None or part.split(item["id"])[1].startswith("edit:"):
+    if part.split(item["id"])[1].startswith("edit:"):
         if edits.are_reverted(text, calls[0]) if calls else "file" in item["kept"]:
             return text
         if reverted is None or _may_be_set_again(text, calls, item):
@@ -182,6 +184,8 @@ def _revert_part(text, item):
         return reverted
     if applied is None:
         return _appended(lines, calls, item)
+    if former is None and item["kind"] in ("authorized_key", "known_host"):
+        return _without_keys(lines, find)
     start, end = _span_of_part(lines, find)
     if former is None:
         return "".join(line + "\n" for line in lines[:start] + lines[end:])
@@ -191,6 +195,13 @@ def _revert_part(text, item):
             if find(restored) == former:
                 return "".join(line + "\n" for line in restored)
     raise LeftInPlace("cannot be undone: its previous lines were not saved")
+
+
+def _without_keys(lines: list, find: object) -> str:
+    """Return the text without the keys that `find` selects. A revocation stays, unless nothing else is selected."""
+    selected = {line for line in lines if find([line]) is not None}
+    keys = {line for line in selected if not line.lstrip().startswith("@revoked")} or selected
+    return "".join(line + "\n" for line in lines if line not in keys)
 
 
 def _may_be_set_again(text: str, calls: list, item: dict) -> bool:

@@ -147,6 +147,10 @@ def _observe(target):
 def _check_is_as_applied(target, item):
     """Raise LeftInPlace unless `target` is still the file, link or empty directory that pyplay put there."""
     applied, now = item["applied"] or {}, _observe(target)
+    if item.get("unpacked") and now["type"] in ("file", "link"):
+        digest = target.digest() if now["type"] == "file" else files.digest_of(os.fsencode(now["target"]))
+        if digest.startswith(item["unpacked"]):
+            return
     if _type_and_target(now) != _type_and_target(applied) and not item.get("force"):
         raise Changed
     if now["type"] == "file" and not item.get("force"):

@@ -8,6 +8,8 @@ The argument `items` lists the resources. Each item has these keys:
 - `former`: the attributes to restore. None means that pyplay created the resource, so it is to be removed.
 - `kept`: the undo data that `recorder` saved.
 - `found`: for a file, its `content`, `owner`, `group` and `mode` before the first of the changes that are reverted.
+- `recorded_file`: for a part whose identity starts with `~USER`, the path that its file had.
+- `unpacked`: the start of the digest of what a newer archive has unpacked over a path. It counts as unchanged then.
 - `creator`: if set, a path is removed only if it belongs to this user, who reported that pyplay created it.
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.

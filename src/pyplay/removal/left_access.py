@@ -1,0 +1,182 @@
+"""Find the orphans that still grant access after a prune. The apply names them last, and exits with 2.
+
+It does not matter what keeps such an orphan, or whether an earlier prune has left it. Its forced removal is tried in
+check mode, so that nothing is reported which is already gone, and no command is suggested which the host would refuse.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.resources.kinds import KINDS
+from pyplay.ledger.resources.model import Change
+from pyplay.ledger.selection import Entries
+from pyplay.plan.model.basis import planned_hosts
+from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_scope
+from pyplay.plan.model.reports import key_of
+from pyplay.removal.common.access import grants_access
+from pyplay.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.removal.common.dispositions import FORCE, describe, forced, own_disposition
+from pyplay.removal.common.needs import needs_of
+from pyplay.removal.common.selection import removal_command
+from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.remover import FAILED
+from pyplay.removal.orphans.evidence import Reason
+from pyplay.report.shown import join_names, one_line
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.plan.model.steps import Basis, Plan
+    from pyplay.removal.execute.remover import Remover
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+
+_MAX_NAMED = 20
+_OUTSIDE_OF_PLAN = (Reason.UNDECIDED, Reason.LIMITED, Reason.NOT_REACHED, Reason.RUN_ONCE)
+"""The doubts which say that the plan has not looked at a task, and not that the task has omitted its resource."""
+
+
+def report_left_access(project: Project, console: Console, orphans: Orphans) -> int:
+    """Print the access that a successful apply has left, and return the exit code."""
+    for line in (*orphans.left_access, *orphans.access_advice):
+        console.write_note(one_line(project.secrets.mask(line)) + "\n")
+    return FAILED if orphans.left_access else 0
+
+
+def with_left_access(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
+    """Return the probed orphans of `plan` with the lines about the access that they leave. Raises AuthorError."""
+    return _AccessSearch(remover, plan, basis).orphans()
+
+
+class _AccessSearch:
+    """Compares the ledger with what `plan` declares and removes."""
+
+    def __init__(self, remover: Remover, plan: Plan, basis: Basis) -> None:
+        self._remover, self._plan, self._basis = remover, plan, basis
+        self._removals = {removal.key: removal for removal in plan.orphans.removals}
+        self._declared = {
+            key_of(name, step, resource): resource.after
+            for name, host in planned_hosts(plan)
+            for step in host.steps
+            for resource in step.resources
+            if resource.change is not Change.READ
+        }
+        self._dependents: dict[Key, list[LedgerEntry]] = {}  # what a server has to drop first, for each candidate
+
+    def orphans(self) -> Orphans:
+        """Return the plan's orphans, with `left_access` and `access_advice`."""
+        trials = [each for each in probe(self._remover, self._not_declared_elsewhere()) if not each.gone]
+        scopes: defaultdict[str, list[str]] = defaultdict(list)  # by the names of their resources
+        for scope, group in by_scope(trials).items():
+            scopes[join_names([describe(each.entry) for each in group], _MAX_NAMED)].append(scope)
+        lines = [
+            f"Orphans that still grant access on {join_names(group)} (exit code {FAILED}): {names}."
+            for names, group in scopes.items()
+        ]
+        # A restored account must stay in the ledger, for the suggested commands and for the next prune.
+        keys = {trial.key for trial in trials}
+        removals = (
+            replace(each, remains=True) if each.key in keys and each.changes else each
+            for each in self._plan.orphans.removals
+        )
+        advice = tuple(dict.fromkeys(self._advice(trials))) if trials else ()
+        return replace(self._plan.orphans, removals=tuple(removals), left_access=tuple(lines), access_advice=advice)
+
+    def _not_declared_elsewhere(self) -> list[Removal]:
+        """Return the forced removal of each candidate, unless another name of its machine or a replica declares it."""
+        remover, project = self._remover, self._remover.project
+        trials = {entry.key: self._forced(entry) for entry in self._candidates()}
+        if not trials:
+            return []
+        spared = remover.spare_shared(list((self._removals | trials).values()), self._plan, self._basis.machines)
+        plays = list(project.loader.plays.values())
+        spared = remover.spare_replicated(spared, lambda: Schedule(playbook_rollouts(project, plays)), self._plan)
+        return [each for each in spared if each.key in trials and each.disposition is trials[each.key].disposition]
+
+    def _candidates(self) -> Iterator[LedgerEntry]:
+        remover = self._remover
+        hosts = remover.project.inventory.hosts
+        scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.void)
+        covered = sorted(scope for scope in scopes if scope not in hosts or remover.covers_host(scope))
+        for scope, view in each_scope(remover.ledger, covered, Entries.WITHOUT_MEMBERS):
+            entries = view.entries_without_members(scope)
+            for entry in entries.values():
+                if self._is_staying_orphan(entry) and grants_access(remover.ledger, entry):
+                    self._dependents[entry.key] = self._dependents_of(entry, entries)
+                    yield entry
+
+    def _is_staying_orphan(self, entry: LedgerEntry) -> bool:
+        """Whether no task declares the resource, and it is still there after the prune."""
+        if entry.key in self._declared:
+            return False
+        removal = self._removals.get(entry.key)
+        if removal is None:  # an earlier prune may have left it, or have kept it for another resource
+            stays = bool(entry.ended) or all(claim.along for claim in entry.claims)
+        elif removal.disposition is Disposition.KEEP:
+            stays = not removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN)
+        elif removal.disposition is Disposition.RESTORE:  # the former text of /etc/sudoers is the system's own
+            stays = not removal.revoked and removal.key.id.file != "/etc/sudoers"
+        else:
+            stays = removal.remains
+        claims = (claim for claim in entry.last_claims if claim.present)
+        is_own = stays and all(claim.stack == self._basis.stack and self._remover.covers(claim) for claim in claims)
+        return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
+
+    def _goes_with_its_user(self, entry: LedgerEntry) -> bool:
+        """Whether the resource is a key of a user whom a task or the prune removes."""
+        if entry.key.kind != "authorized_key":
+            return False
+        users = [Key(entry.key.scope, *need) for need in entry.needs if need.kind == "user"]
+        return bool(users) and all(map(self._is_removed, users))
+
+    def _is_removed(self, key: Key) -> bool:
+        removal = self._removals.get(key)
+        is_pruned = removal is not None and (removal.gone or removal.disposition is Disposition.REMOVE)
+        return is_pruned or self._declared.get(key, {}) is None
+
+    def _has_declared_synonym(self, entry: LedgerEntry) -> bool:
+        """Whether a task declares the same resource under another spelling, as a firewall rule has several."""
+        synonyms = (Key(entry.key.scope, *need) for need in entry.needs if need.kind == entry.key.kind == "ufw_rule")
+        return any(self._declared.get(key) is not None for key in synonyms)
+
+    def _dependents_of(self, entry: LedgerEntry, entries: Mapping[Key, LedgerEntry]) -> list[LedgerEntry]:
+        """Return the databases, grants and the like that stay, and that keep a server from dropping the resource."""
+        others = (each for each in entries.values() if each.key.kind not in (*KINDS, entry.key.kind))
+        existing = (each for each in others if each.attributes is not None and not self._is_removed(each.key))
+        return [each for each in existing if entry.key.id in needs_of(each.key.id, each.needs)]
+
+    def _forced(self, entry: LedgerEntry) -> Removal:
+        """Return what `destroy --force --only` would do. No file of a package is suggested, so the host checks that."""
+        entry = replace(entry, claims=entry.last_claims, ended=())
+        removal = forced(own_disposition(entry, entry.claims, self._remover.rule, with_data=False))
+        return replace(removal, existing=entry.key.kind == "path" and entry.ownership is not Ownership.OWNED)
+
+    def _advice(self, trials: Sequence[Removal]) -> Iterator[str]:
+        """Yield the commands that remove and forget the resources of the probed `trials`, and what they cannot do."""
+        request = self._remover.project.request
+        removable: defaultdict[bool, list[LedgerEntry]] = defaultdict(list)  # by whether they need `--with-data`
+        for trial in trials:
+            name, dependents = describe(trial.entry), self._dependents[trial.key]
+            if declared := next((each for each in dependents if each.key in self._declared), None):
+                yield f"To remove {name}, first change the task of {describe(declared)}, which needs it."
+            elif trial.disposition is not Disposition.REMOVE:
+                reason = trial.reason if trial.force else f"{trial.claim.module} does not support removal"
+                yield f"pyplay cannot remove {name}: {reason}. Remove it manually or with a task."
+            else:
+                with_data = [each for each in dependents if self._remover.rule(each, each.last_claims[0]).data]
+                removable[bool(with_data)] += (*dependents, trial.entry)
+                if with_data:
+                    yield f"Removing {name} also deletes {join_names(list(map(describe, with_data)))}, which needs it."
+                if trial.claim.along or (self._removals.get(trial.key) or trial).new_claim:
+                    yield f"A managed resource still needs {name}. Change its task before you remove the account."
+        for needs_data_option, entries in removable.items():
+            yield f"To remove: {removal_command(replace(request, with_data=needs_data_option), entries)} {FORCE}"
+        keys = shlex.join(trial.entry.shown.pattern for trial in trials)
+        yield f"To stop tracking: {self._plan.orphans.forget_command} {keys}"
