@@ -110,6 +110,6 @@ def test_the_summary_of_a_cause_says_what_happens_to_each_orphan(pyplay):
     plan = ("plan", "site.yml", "-clocal", "-ia,", "-e", json.dumps({"sites": []}))
     said = pyplay(*plan, "--prune").out
     assert "\nOn localhost, 1 path to remove, 1 path to restore: no longer" in said
-    assert "/t/sites-found (task 'sites'). To remove: --prune-existing sites\n" in said
+    assert "/t/sites-found (task 'sites').\n" in said
     said = pyplay(*plan).out
     assert "\nOn localhost, 1 path may be removed, 1 path may be restored if you add" in said

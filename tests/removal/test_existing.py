@@ -67,7 +67,7 @@ def removal_of(kind, identity, attributes, names, *, arguments=None, **claim):
 @pytest.mark.parametrize(
     ("name", "is_removed"),
     [
-        *((name, True) for name in ("mail", "role:mail", "Set up", "mail : Set up", "mail : *", "Set*", "*.cf")),
+        *((name, True) for name in ("mail", "role:mail", "Set up", "mail : Set up", "mail : *", "Set*", "*.cf", "*")),
         *((name, True) for name in ("/srv/main.cf", "web1:path:/srv/main.cf", "*:path:/srv/*", "web*:/srv/main.cf")),
         *((name, False) for name in ("Web", "web*", "mai", "web2:path:/srv/main.cf", "main.cf", "*:user:*.cf")),
     ],
@@ -100,8 +100,8 @@ def test_a_file_of_the_system_needs_its_exact_key_unless_it_is_a_drop_in(path, f
     def is_removed(name):
         return removal_of("path", path, {"type": file_type}, [name], watched=("content",)).changes
 
-    inexact = "mail", "Set up", f"{path}*", f"*{path[1:]}", f"*:path:{path[:-1]}*"
-    assert list(map(is_removed, inexact)) == [is_safe] * 5
+    inexact = "*", "mail", "Set up", f"{path}*", f"*{path[1:]}", f"*:path:{path[:-1]}*"
+    assert list(map(is_removed, inexact)) == [is_safe] * 6
     assert list(map(is_removed, (path, f"web1:path:{path}", f"*:path:{path}"))) == [True] * 3
 
 
@@ -127,6 +127,7 @@ def test_only_a_name_that_is_precise_enough_removes_a_resource_and_is_advised(ki
     names = "mail", "mail : *", f"*:{kind}:{identity[:-1]}*", "Set up", f"*:{kind}:{identity}"
     first = {"role": 0, "task": 3, "key": 4}[enough]
     assert [removal(name).changes for name in names] == [False] * first + [True] * (5 - first)
+    assert removal("*").changes == removal("Set up").changes
     advice = ExistingResources(None, ()).advised(removal(), "mail").advice
     assert advice.existing_name == {"role": "mail", "task": "mail : Set up", "key": ""}[enough]
     assert (advice.removable_with is None) == (enough == "key")
@@ -157,6 +158,7 @@ def test_what_a_task_only_uses_or_adjusts_needs_its_key(kind, identity, attribut
 
     bare = identity.partition(":")[0]
     assert [is_removed("mail"), is_removed(f"*{bare}*"), is_removed(f"web1:{kind}:*")] == [not needs_key] * 3
+    assert is_removed("*") != needs_key
     assert is_removed(f"*:{kind}:{bare}")
 
 
@@ -191,11 +193,39 @@ def test_the_files_of_packages_are_recognized(tmp_path):
 
 
 @long
-@pytest.mark.parametrize("name", ["*", "**", "", "*:*:*", "localhost:*", "*:path:*", "*:package:*", "/*"])
-def test_there_is_no_switch_for_everything(pyplay, name):
+@pytest.mark.parametrize("name", ["**", "", "*:*:*", "localhost:*", "*:path:*", "*:package:*", "/*"])
+def test_no_name_stands_for_a_whole_host_or_kind(pyplay, name):
     play(pyplay)
     done = pyplay("plan", "site.yml", f"--prune-existing={name}")
     assert (done.code, "names none" in done.err) == (5, True), done
+
+
+@long
+def test_the_setting_cannot_confirm_everything(pyplay):
+    pyplay.write({"ansible.cfg": "[pyplay]\nprune_existing = mail, *\n"})
+    play(pyplay)
+    done = pyplay("plan", "site.yml", "--prune")
+    assert (done.code, "on the command line" in done.err) == (5, True), done
+
+
+@long
+@pytest.mark.parametrize("words", [("plan", "--prune"), ("plan",), ("destroy", "--check")])
+def test_the_one_suggested_command_removes_all_that_is_safe(pyplay, words):
+    pyplay.write({"t/table": "theirs\n", "t/adjusted": "x", "ansible.cfg": "[pyplay]\nmax_prune = 2\n"})
+    adjusted = {"file": {"path": "{{ playbook_dir }}/t/adjusted", "mode": "0644"}}
+    adopt(pyplay, copy("a"), copy("b"), lines("info root"), adjusted)
+    play(pyplay)
+    [line] = [line for line in pyplay(*words, "site.yml").out.splitlines() if "--prune-existing" in line]
+    assert pyplay(*shlex.split(line.partition(": pyplay ")[2]), "--auto-approve").code == 0
+    assert files(pyplay) == {"adjusted": "x", "table": "theirs\n"}
+
+
+@long
+def test_no_command_is_suggested_that_would_lack_a_variable(pyplay):
+    adopt(pyplay, copy("a"))
+    play(pyplay)
+    said = apply(pyplay, "--prune", "-etoken=Zq7canary")
+    assert ("add --prune-existing '*' to `pyplay apply`" in said, "Zq7canary" in said) == (True, False)
 
 
 @long
@@ -208,11 +238,10 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
     said = apply(pyplay, "--prune")
     of_role, of_task = sorted(advice(said), key=len, reverse=True)
     assert (f"'info root' in {pyplay.root}/t/table" in of_role, "pyplay destroy" in said) == (True, False)
-    assert of_task.endswith("(task 'other'). To remove: --prune-existing other")
-    assert "add --prune-existing to `pyplay apply`" in said
+    assert (of_role.endswith("(role mail)."), of_task.endswith("(task 'other').")) == (True, True)
     assert files(pyplay) == before
     apply(pyplay)
-    apply(pyplay, *shlex.split(of_role.partition("To remove: ")[2]))
+    apply(pyplay, "--prune-existing=mail")
     assert (files(pyplay), (pyplay.root / "reloaded").exists()) == ({"other": "x", "table": "theirs\n"}, True)
     assert pyplay("undo", "last", "--auto-approve").code == 0
     assert files(pyplay) == before

@@ -44,7 +44,7 @@ def test_later_plans_count_them_until_they_are_removed(pyplay):
         True,
         False,
     )
-    names = re.findall(r"To remove: --prune-existing (\w+)", said)
+    names = re.findall(r"existed before the first apply: .* \(task '(\w+)'\)", said)
     assert (follow(pyplay, said, "remove", "--auto-approve"), len(names)) == (2, 2)
     apply(pyplay, *(f"--prune-existing={name}" for name in names))
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/[a-z]*")} == {"lines": "other\n"}

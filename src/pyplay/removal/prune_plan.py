@@ -129,7 +129,6 @@ def _probe_removals(
         probed_replaced = probe(remover, replaced) if replaced else ()
         return replace(orphans, removals=others), probed_replaced
     _check_prevent_destroy(remover.ledger, others)
-    _check_max_prune(remover.project, others)
     probed = probe_orphans(remover, [*replaced, *others], diff=True)
     if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
         probed = tuple(
@@ -138,6 +137,7 @@ def _probe_removals(
         )
     probed_replaced = probed[: len(replaced)]
     probed_orphans = probed[len(replaced) :]
+    _check_max_prune(remover.project, probed_orphans)  # what no longer exists does not count
     return replace(orphans, removals=tuple(with_actions(probed_orphans))), probed_replaced
 
 

@@ -201,7 +201,7 @@ class Declaration:
         if self.file or self.link or is_watched:
             return True
         undo: Mapping[str, Any] = self.undo or {}
-        if has_any_value(args, undo.get("unless", {})) or self.unknown_options(args):
+        if undo.get("only_with") or has_any_value(args, undo.get("unless", {})) or self.unknown_options(args):
             return False
 
         def can_revert(change: Resource) -> bool:

@@ -164,6 +164,7 @@ def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
     is_restorable = can_restore and entry.original is not None
     reasons = {
         "its task has `destroy: false`": removal.has_destroy_false,
+        f"it is removed only together with its {rule.only_with}": rule.only_with and not owned,
         "pyplay did not create or change it": entry.ownership is Ownership.OBSERVED,
         "no task declared it": all(ended.implied and not ended.along for ended in removal.claims),
         f"cannot be undone: {claim.module} does not support removal": owned and not rule.remove,

@@ -126,7 +126,7 @@ class ExistingResources:
     def _stays_unnamed(self, removal: Removal) -> bool:
         """Whether `removal` leaves its resource for lack of a name, and not for a reason that needs its own line."""
         is_data = removal.rule.data and _is_removable(removal)
-        return not is_data and not self.applied_to(removal).existing
+        return not (is_data or removal.rule.only_with) and not self.applied_to(removal).existing
 
 
 def is_declared_whole(ledger: Ledger, entry: LedgerEntry, claims: Iterable[Claim]) -> bool:

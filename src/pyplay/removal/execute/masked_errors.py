@@ -14,19 +14,22 @@ from pyplay.remote.module_utils.no_log import MASK, mask_logins, texts_in
 from pyplay.remote.module_utils.secret_names import names_secret
 
 if TYPE_CHECKING:
+    from collections.abc import Collection
+
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.plan.model.removals import Removal
 
 _WORD = re.compile(r"\w+")
 
 
-def masked_error(error: str, removal: Removal, arguments: ModuleOptions) -> str:
+def masked_error(error: str, removal: Removal, arguments: ModuleOptions, encrypted: Collection[str]) -> str:
     """Return `error` without the passwords among `arguments`.
 
-    If `removal` is secret, as under `no_log`, nothing says which value is the secret. All are masked then, and so are
-    their words, apart from short ordinary ones.
+    If `removal` is secret, or all arguments are `encrypted` as under `no_log`, nothing says which value is the secret.
+    All are masked then, and so are their words, apart from short ordinary ones.
     """
-    values = [value for name, value in arguments.items() if removal.is_secret or names_secret(name)]
+    is_private = removal.is_secret or all(name in encrypted for name in arguments)
+    values = [value for name, value in arguments.items() if is_private or names_secret(name)]
     if removal.is_secret:
         values += (removal.key.identity, removal.claim.route, [need.identity for need in removal.entry.needs])
     texts = {" ".join(text.split()) for text in texts_in(values)}  # `error` has no other spaces either

@@ -204,10 +204,10 @@ class RemovalCall:
 
     def _with_masked_error(self, removal: Removal, answer: RemovalAnswer) -> RemovalAnswer:
         """If `answer` quotes an error, return it with that error in its `reason`, and without the task's secrets."""
-        arguments = self._arguments(removal) if answer.status is Status.FAILED and answer.quote else None
-        if arguments is None:
+        blob = self._ledger.blob(removal.claim.arguments) if answer.status is Status.FAILED and answer.quote else None
+        if blob is None or self._ledger.codec.usable_arguments(blob) is None:
             return answer
-        error = masked_error(answer.quote, removal, arguments)
+        error = masked_error(answer.quote, removal, *self._ledger.codec.read_arguments(blob))
         return replace(answer, reason=f"{answer.reason}: {error}" if answer.reason else error, quote="")
 
     async def _remove_with_actions(

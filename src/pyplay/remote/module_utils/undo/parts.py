@@ -178,9 +178,11 @@ def _revert_part(text, item):
     lines, applied, former = edits.lines_of(text), _fingerprint(item["applied"]), _fingerprint(item["former"])
     if find(lines) == former:
         return text
-    if find(lines) != applied:
+    is_reverted = reverted is not None and find(edits.lines_of(reverted)) == former
+    # A host's entry also has its revoked keys, which outlast the removal of the others.
+    if find(lines) != applied and not (is_reverted and item["kind"] == "known_host"):
         raise Changed
-    if reverted is not None and find(edits.lines_of(reverted)) == former:
+    if is_reverted:
         return reverted
     if applied is None:
         return _appended(lines, calls, item)
