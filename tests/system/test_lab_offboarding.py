@@ -77,7 +77,7 @@ def test_a_task_removes_a_user_and_the_same_apply_prunes_the_key(lab):
         assert lab.exec(HOST, ACCESS) == ""
 
 
-@pytest.mark.parametrize(("only", "code"), [("", 0), ("--only h3:service:demo.service", 2)])
+@pytest.mark.parametrize(("only", "code"), [("", 0), ("--force --only h3:service:demo.service", 2)])
 def test_a_service_that_systemd_starts_again_is_judged_after_all_removals(lab, only, code):
     lab("reset", HOST)
     write(lab, {"apt": {"name": "demo"}}, {"service": {"name": "demo", "state": "started", "enabled": True}})

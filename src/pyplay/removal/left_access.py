@@ -158,15 +158,28 @@ class _AccessSearch:
         removal = forced(own_disposition(entry, entry.claims, self._remover.rule, with_data=False))
         return replace(removal, existing=entry.key.kind == "path" and entry.ownership is not Ownership.OWNED)
 
+    def _declared_dependent(self, trial: Removal) -> str:
+        """Return the name of a declared resource that needs the resource of `trial`, or ""."""
+        tie = self._removals.get(trial.key, trial).new_claim or trial.claim
+        keys = [Key(trial.key.scope, *each) for each in tie.along] + [each.key for each in self._dependents[trial.key]]
+        declared = [key for key in keys if key in self._declared]
+        if not declared:
+            return ""
+        entry = self._remover.ledger.entries(trial.key.scope).get(declared[0])
+        return describe(entry) if entry else "a new resource"
+
     def _advice(self, trials: Sequence[Removal]) -> Iterator[str]:
         """Yield the commands that remove and forget the resources of the probed `trials`, and what they cannot do."""
         request = self._remover.project.request
         removable: defaultdict[bool, list[LedgerEntry]] = defaultdict(list)  # by whether they need `--with-data`
         for trial in trials:
             name, dependents = describe(trial.entry), self._dependents[trial.key]
-            if declared := next((each for each in dependents if each.key in self._declared), None):
-                yield f"To remove {name}, first change the task of {describe(declared)}, which needs it."
-            elif trial.disposition is not Disposition.REMOVE:
+            needing = self._declared_dependent(trial)
+            if needing:
+                yield f"Before you remove {name}, change the task of {needing}, which needs it."
+            if needing and trial.key.kind != "user":  # `--force` removes an account all the same
+                continue
+            if trial.disposition is not Disposition.REMOVE:
                 reason = trial.reason if trial.force else f"{trial.claim.module} does not support removal"
                 yield f"pyplay cannot remove {name}: {reason}. Remove it manually or with a task."
             else:
@@ -174,8 +187,6 @@ class _AccessSearch:
                 removable[bool(with_data)] += (*dependents, trial.entry)
                 if with_data:
                     yield f"Removing {name} also deletes {join_names(list(map(describe, with_data)))}, which needs it."
-                if trial.claim.along or (self._removals.get(trial.key) or trial).new_claim:
-                    yield f"A managed resource still needs {name}. Change its task before you remove the account."
         for needs_data_option, entries in removable.items():
             yield f"To remove: {removal_command(replace(request, with_data=needs_data_option), entries)} {FORCE}"
         keys = shlex.join(trial.entry.shown.pattern for trial in trials)

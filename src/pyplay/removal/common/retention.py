@@ -283,7 +283,8 @@ class _ScopeDecider:
         while pending:
             dependent = pending.pop()
             for name in (*implied_by[dependent], *self._needed_by(dependent, orphans, implied)):
-                if name not in self.staying:
+                is_forced_user = name.kind == "user" and orphans[name].force  # a file can do without its owner
+                if name not in self.staying and not is_forced_user:
                     self.staying[name] = self.staying[dependent]
                     kept_for.append((orphans[name], dependent))
                     pending.append(name)
@@ -320,7 +321,7 @@ class _ScopeDecider:
         def would_harm_dependent(name: ResourceId) -> bool:
             """A dependency may be restored, unless it is the file of which `dependent` is a part."""
             if orphans[name].disposition is Disposition.REMOVE:
-                return not (name.kind == "user" and orphans[name].force)  # a file can do without its owner's account
+                return True
             return orphans[name].changes and dependent in self._parts.get(name.identity, NOTHING_PRESERVED)
 
         return sorted(filter(would_harm_dependent, needs & orphans.keys()))
