@@ -30,10 +30,10 @@ def run(lab):
 
 @pytest.fixture
 def prune(lab, run):
-    def prune(*tasks):
+    def prune(*tasks, code=0):
         play = {"hosts": "all", "become": True, "gather_facts": False, "tasks": [{"ping": {}}, *tasks]}
         lab.write("site.yml", json.dumps([play]))
-        return run("apply", "site.yml", "--prune")
+        return run("apply", "site.yml", "--prune", code=code)
 
     return prune
 
@@ -48,7 +48,9 @@ def test_a_prune_revokes_only_the_sudo_rules_that_pyplay_created_and_nothing_els
 
     lab.exec(HOST, "echo 'plain ALL=/bin/true' >/etc/sudoers.d/old", check=True)
     prune(sudoers("new"), sudoers("old"), sudoers("moved"))
-    text = prune({"copy": {"dest": "/etc/sudoers.d/moved", "content": "plain ALL=NOPASSWD: ALL\n", "mode": "0440"}})
+    moved = {"copy": {"dest": "/etc/sudoers.d/moved", "content": "plain ALL=NOPASSWD: ALL\n", "mode": "0440"}}
+    text = prune(moved, code=2)
+    assert "(exit code 2): sudoers_rule /etc/sudoers.d:old.\n" in text
     assert rules() == {"old", "moved"}
     assert "lock" not in text
     run("undo", "last")
@@ -75,7 +77,8 @@ def test_a_removal_deletes_only_the_ufw_rules_that_pyplay_added_and_keeps_its_ow
     prune(ssh, ufw(80, src="10.0.0.0/8"), ufw(81), ufw(82, comment="old"), ufw(83))
     everything = rules()
     staying = {"allow 22", "allow 81", "allow 82 comment 'old'", "allow 83"}
-    prune(ssh, ufw(83, direction="in", proto="any"))
+    text = prune(ssh, ufw(83, direction="in", proto="any"), code=2)
+    assert "(exit code 2): ufw_rule allow:81:::any::any, ufw_rule allow:82:::any::any.\n" in text
     assert rules() == staying
     run("undo", "last")
     assert rules() == everything > staying

@@ -131,7 +131,7 @@ for program in sudo crontab python3 demo; do test -e /usr/bin/$program && echo b
 def test_a_role_or_pattern_spares_what_the_system_and_the_login_need(lab, run):
     def removed_by(*names):
         before = set(lab.exec(HOST, f"({LEFT}) 2>/dev/null").split())
-        run(*APPLY, AS_ADMIN, *(f"--prune-existing={name}" for name in names))
+        run(*APPLY, AS_ADMIN, *(f"--prune-existing={name}" for name in names), code=2)  # admin's access remains
         return before - set(lab.exec(HOST, f"({LEFT}) 2>/dev/null").split())
 
     script = "echo ': /etc/profile.d/generated.sh' >>/var/lib/dpkg/info/cron.postinst"
@@ -143,11 +143,12 @@ def test_a_role_or_pattern_spares_what_the_system_and_the_login_need(lab, run):
     lab.write("site.yml", "- {hosts: all, become: true, gather_facts: false, tasks: [ping: ]}")
     plan = run("plan", "site.yml", "--prune", "-v", AS_ADMIN)
     assert set(re.findall(r"to remove: (.*)", plan)) == {"--prune-existing base", "--prune-existing 'base : Hosts'"}
-    [advised] = re.findall(r"first apply: (.*) To remove", plan)
+    [advised] = re.findall(r"first apply: (.*) \(role base\)", plan)
     assert re.findall("cron|journald|sudoers.d/admin|generated|user admin", advised) == []
 
     assert removed_by("base") == {"/etc/profile.d/own.sh", "/etc/sudoers.d/other", "colleague", "other", "demo"}
     patterns = "*:package:su*", "*:package:cr*", "*:package:python*", "*:package:de*", "*:path:/etc/*", "*:service:s*"
     assert removed_by(*patterns) == {"bin/demo"}
-    exact = "Hosts", "/etc/profile.d/generated.sh", "*:service:cron.service"
-    assert removed_by(*exact) == {"old", "/etc/profile.d/generated.sh", "cron"}
+    assert removed_by("*") == {"old"}
+    exact = "/etc/profile.d/generated.sh", "*:service:cron.service"
+    assert removed_by(*exact) == {"/etc/profile.d/generated.sh", "cron"}

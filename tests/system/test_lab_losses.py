@@ -47,9 +47,9 @@ def run(lab: Any, *words: str, code: int = 0) -> str:
     return ended.out
 
 
-def apply(lab: Any, *tasks: str) -> str:
+def apply(lab: Any, *tasks: str, code: int = 0) -> str:
     lab.write("site.yml", f"[{{hosts: all, become: true, gather_facts: false, tasks: [{', '.join(tasks)}]}}]")
-    return run(lab, "apply", "site.yml", "--auto-approve", "--prune")
+    return run(lab, "apply", "site.yml", "--auto-approve", "--prune", code=code)
 
 
 def test_what_is_lost_is_named(lab: Any) -> None:
@@ -96,7 +96,7 @@ def test_what_can_come_back_does(lab: Any) -> None:
 def test_a_prune_moves_a_home_back(lab: Any) -> None:
     before = lab.exec(HOST, STATE)
     apply(lab, "user: {name: ann, home: /srv/ann, move_home: true}", "copy: {dest: /srv/ann/new, content: new}")
-    pruned = apply(lab, "ping: {}")
+    pruned = apply(lab, "ping: {}", code=2)  # the account existed before, and remains
     assert lab.exec(HOST, STATE) == before, pruned
 
 
