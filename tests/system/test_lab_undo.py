@@ -153,17 +153,17 @@ RELYING = """
 
 
 def test_a_resource_that_other_tasks_rely_on_is_removed_only_with_them(lab: Any) -> None:
-    def apply(tasks: str) -> str:
+    def apply(tasks: str, code: int = 0) -> str:
         lab.write("tasks.yml", tasks)
         run = lab.pyplay("apply", "site.yml", "--prune", "--auto-approve", "-i", lab.inventory(hosts=HOST))
-        assert run.code == 0, run.out + run.err
+        assert run.code == code, run.out + run.err
         return run.out
 
     lab("reset", HOST)
     lab.write("site.yml", "- {hosts: all, become: true, gather_facts: false, tasks: [import_tasks: tasks.yml]}")
     apply(PROVIDING)
-    assert "service demo.service needs it" in apply(RELYING)
-    assert "Nothing to do" in apply(RELYING)
+    assert "service demo.service needs it" in apply(RELYING, code=2)  # the account remains, too
+    assert "Nothing to do" in apply(RELYING, code=2)
     apply("[]")
     assert not lab.exec(
         HOST, "ls /usr/bin/demo /etc/systemd/system/own.service 2>/dev/null; getent passwd worker; true"

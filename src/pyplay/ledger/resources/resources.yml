@@ -294,6 +294,8 @@ pyplay_resources:
     needs: {postgresql_role: roles|role}
     endpoint: *postgresql
     replicated: true
+    place: *postgresql_place
+    harmless: [*postgresql_login, *postgresql_tls, target_roles, grant_option|admin_option, fail_on_role]
     # Grants overlap, so revoking one could take a privilege that another task grants to a role which stays.
     undo: {remove: {state: absent, fail_on_role: false}, only_with: postgresql_role}
   community.postgresql.postgresql_schema:
