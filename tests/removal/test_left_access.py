@@ -127,6 +127,14 @@ def test_access_that_was_removed_manually_or_is_declared_again_is_not_reported(p
 
 
 @long
+def test_neither_is_access_that_a_command_of_the_same_apply_removes(pyplay):
+    file = leave_rule(pyplay, "existed")
+    play(pyplay, {"command": f"rm {file}"})
+    done = prune(pyplay)
+    assert done.code == 0, done
+
+
+@long
 def test_the_apply_counts_as_a_success_and_a_saved_plan_reports_the_access_too(pyplay):
     leave_rule(pyplay, "existed")
     assert pyplay("plan", "site.yml", "-clocal", "--prune", "-op.plan").code == 0

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import shlex
 from collections import defaultdict
+from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -19,13 +20,14 @@ from pyplay.ledger.selection import Entries
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.plan.model.reports import key_of
+from pyplay.recording.controller.opening import open_ledger
 from pyplay.removal.common.access import grants_access
 from pyplay.removal.common.batches import Schedule, playbook_rollouts
 from pyplay.removal.common.dispositions import FORCE, describe, forced, own_disposition
 from pyplay.removal.common.needs import needs_of
 from pyplay.removal.common.selection import removal_command
 from pyplay.removal.execute.probing import probe
-from pyplay.removal.execute.remover import FAILED
+from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.orphans.evidence import Reason
 from pyplay.report.shown import join_names, one_line
 
@@ -34,7 +36,6 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.model import LedgerEntry
     from pyplay.plan.model.steps import Basis, Plan
-    from pyplay.removal.execute.remover import Remover
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -44,10 +45,15 @@ _OUTSIDE_OF_PLAN = (Reason.UNDECIDED, Reason.LIMITED, Reason.NOT_REACHED, Reason
 
 
 def report_left_access(project: Project, console: Console, orphans: Orphans) -> int:
-    """Print the access that a successful apply has left, and return the exit code."""
+    """Print the access that a successful apply has left, and return the exit code. Raises AuthorError."""
+    if not orphans.access_trials:
+        return 0
+    with closing(open_ledger(project)) as ledger:  # a task may have removed it after all, as `ufw reset` does
+        if all(trial.gone for trial in probe(Remover(project, console, ledger), orphans.access_trials)):
+            return 0
     for line in (*orphans.left_access, *orphans.access_advice):
         console.write_note(one_line(project.secrets.mask(line)) + "\n")
-    return FAILED if orphans.left_access else 0
+    return FAILED
 
 
 def with_left_access(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
@@ -72,7 +78,8 @@ class _AccessSearch:
 
     def orphans(self) -> Orphans:
         """Return the plan's orphans, with `left_access` and `access_advice`."""
-        trials = [each for each in probe(self._remover, self._not_declared_elsewhere()) if not each.gone]
+        probed = probe(self._remover, self._not_declared_elsewhere())
+        trials = sorted((each.with_probe(diff=None) for each in probed if not each.gone), key=lambda each: each.key)
         scopes: defaultdict[str, list[str]] = defaultdict(list)  # by the names of their resources
         for scope, group in by_scope(trials).items():
             scopes[join_names([describe(each.entry) for each in group], _MAX_NAMED)].append(scope)
@@ -87,7 +94,8 @@ class _AccessSearch:
             for each in self._plan.orphans.removals
         )
         advice = tuple(dict.fromkeys(self._advice(trials))) if trials else ()
-        return replace(self._plan.orphans, removals=tuple(removals), left_access=tuple(lines), access_advice=advice)
+        orphans = replace(self._plan.orphans, removals=tuple(removals))
+        return replace(orphans, access_trials=tuple(trials), left_access=tuple(lines), access_advice=advice)
 
     def _not_declared_elsewhere(self) -> list[Removal]:
         """Return the forced removal of each candidate, unless another name of its machine or a replica declares it."""

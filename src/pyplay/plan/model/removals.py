@@ -277,7 +277,7 @@ class Orphans:
     `remaining_files` has the machine and path of each file that a removed task has created. A prune names it once.
 
     `left_access` has the lines that name the orphans which still grant access after the prune, and `access_advice`
-    those that say what to do about them.
+    those that say what to do about them. `access_trials` has their forced removals, which are only ever probed.
     """
 
     removals: tuple[Removal, ...] = ()
@@ -289,6 +289,7 @@ class Orphans:
     existing_command: str = ""
     defers_handlers: bool = False
     remaining_files: tuple[tuple[str, str], ...] = ()
+    access_trials: tuple[Removal, ...] = ()
     left_access: tuple[str, ...] = ()
     access_advice: tuple[str, ...] = ()
 
