@@ -9,6 +9,7 @@ rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan w
 
 from pyplay.removal.destroy_operation import Destroying, open_destroy, refuse_stale
 from pyplay.removal.execute.remover import FAILED, Remover
+from pyplay.removal.left_access import report_left_access
 from pyplay.removal.orphans.trace import Trace
 from pyplay.removal.prune_plan import check_options, restricting_option, with_removals
 from pyplay.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
@@ -44,8 +45,9 @@ __all__ = [
     "prune_batch",
     "refuse_stale",
     "remove_old_resources",
+    "report_left_access",
     "restricting_option",
     "run_in_order",
     "shares_of",
     "with_removals",
-]  # fmt: skip
+]

@@ -15,22 +15,22 @@ stays for as long as one of them stays.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.base.dataclass import replace
 from pyplay.calls.protocol import IDS
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
-from pyplay.ledger.resources.kinds import KINDS
+from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import resource_name
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.plan.model.removals import Disposition, Removal
-from pyplay.removal.common.needs import is_ssh_server, needs_of
+from pyplay.removal.common.needs import is_ssh_server, needs_of, users_of
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.ledger.resources.model import Attributes, ResourceId
 
 Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
@@ -132,6 +132,28 @@ def as_existing(removal: Removal) -> Removal:
     return replace(removal, disposition=Disposition.REMOVE, existing=True, former=None, reason="", remains=False)
 
 
+def unless_superseded(removal: Removal, states: Mapping[ResourceId, Attributes | None]) -> Removal:
+    """Return `removal`, changed so that it does nothing if the tasks of the same apply take away what it works on.
+
+    That is the file of a line, a directory above a path, or the user as whom the removal runs. `states` has the
+    attributes with which the tasks leave their resources.
+    """
+    if not removal.changes or removal.returns:
+        return removal
+    for user in users_of(removal.claim.route):
+        if user in states and states[user] is None:
+            return left_in_place(replace(removal, former=None), "a task removes the user who would have to revert it")
+    file = removal.key.id.file
+    paths = needs_of(removal.key.id, ()) if file.startswith("/") else ()
+    for path in (each for each in paths if each.kind == "path"):
+        expected = "file" if path.identity == file else "directory"
+        is_container = path.identity != file or kind_of(removal.key.kind).is_part  # an ACL may be on a directory
+        if is_container and (states.get(path) or {}).get("type", expected) != expected:
+            reason = f"another task replaces its {expected}"
+            return replace(removal, disposition=Disposition.FORGET, reason=reason, former=None, gone=True)
+    return removal
+
+
 def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
     """Return why the resource must be left on the host, or "". `was_created` says that some run has created it."""
     entry = removal.entry
@@ -142,6 +164,7 @@ def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
     is_restorable = can_restore and entry.original is not None
     reasons = {
         "its task has `destroy: false`": removal.has_destroy_false,
+        f"it is removed only together with its {rule.only_with}": rule.only_with and not owned,
         "pyplay did not create or change it": entry.ownership is Ownership.OBSERVED,
         "no task declared it": all(ended.implied and not ended.along for ended in removal.claims),
         f"cannot be undone: {claim.module} does not support removal": owned and not rule.remove,

@@ -22,7 +22,7 @@ from pyplay.plan.model.reports import key_of
 from pyplay.plan.model.steps import HostPlan, Plan, Step
 from pyplay.recording.controller.last_declared import LastWanted
 from pyplay.recording.controller.read_records import ReadRecord, ReadRecords, task_digest
-from pyplay.removal.orphans.evidence import Evidence
+from pyplay.removal.orphans.evidence import Evidence, Reason
 from pyplay.removal.orphans.missing_inputs import InputComparison, MissingInputs
 from pyplay.removal.orphans.trace import entered_by
 
@@ -115,7 +115,7 @@ class PlanCoverage:
         return self._missing_inputs[record, sources]
 
     def _created(self, create: Callable[..., T], missing: MissingInputs) -> T:
-        limit = "--limit excludes some hosts" if self._remover.is_limited else ""
+        limit = Reason.LIMITED if self._remover.is_limited else ""
         return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
 
     def existed(self, address: str, record: ReadRecord) -> bool:
