@@ -56,7 +56,9 @@ def test_an_unaffected_host_keeps_its_values_and_is_not_drained(site):
 
 
 def test_an_unaffected_host_skips_a_registered_health_check(site):
-    check = '{name: Health, shell: "echo health {{ inventory_hostname }} >>{{ top }}/log", register: h, until: not h.rc}'
+    check = (
+        '{name: Health, shell: "echo health {{ inventory_hostname }} >>{{ top }}/log", register: h, until: not h.rc}'
+    )
     playbook = SITE.replace("- {name: Enable", f"- {check}\n        - {{name: Enable")
     for text in ("one", "{{ 'two' if inventory_hostname == 'b' else 'one' }}"):
         site.run.write({"app.j2": text, "site.yml": playbook})
