@@ -90,12 +90,14 @@ def _reading_claim(goal: Goal, entries: Mapping[Key, LedgerEntry]) -> Claim:
 def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: Planned, run: str) -> bool:
     """Whether a resource whose state cannot be read has got the arguments again that it had before."""
     earlier, entry = goal.earlier_claim, entries.get(goal.key)
+    last, is_archive = goal.records[-1], kind_of(goal.key.kind).saves_nothing
+    if is_archive and all(record.is_removal for record in goal.records):
+        return True  # a prune removes only its members, which have goals of their own
     if not planned.uses_of(goal) or goal.key in planned.held:
         return False
     if earlier is None or entry is None or goal.key not in planned.uses:
         return True
-    last = goal.records[-1]
     # An archive may have got other contents under its old name. Then only unpacking it again restores them.
     has_same_name = not last.is_removal and last.entry.claims[0].arguments == earlier.arguments
-    is_unpacked = entry.run == run or not (kind_of(goal.key.kind).saves_nothing and has_same_name)
+    is_unpacked = entry.run == run or not (is_archive and has_same_name)
     return is_unpacked and any(claim.arguments == earlier.arguments for claim in entry.claims)
