@@ -288,7 +288,7 @@ class Undoing:
         if code == FAILED and not (remover.guard and remover.guard.undoing):
             workspace = remover.project.request.workspace
             if command := rollback_command(remover.ledger, self.stack, self._run.name, workspace):
-                remover.print_line(f"To apply the previous revision again instead: {command}")
+                remover.print_line(f"To take the whole release back instead: {command}")
         return code
 
     def _show(self, *, ask: bool) -> int | None:

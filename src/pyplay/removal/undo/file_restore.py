@@ -16,9 +16,10 @@ from pyplay.removal.undo.undoing import RunUndo, changes_among
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import ChangeRecord, Claim, LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
     from pyplay.removal.common.dispositions import Rules
 
@@ -71,8 +72,11 @@ class FileRestore(RunUndo):
             return f"other tasks of the run also changed the file: {join_names(list(others))}"
         return ""
 
-    def completed(self, probed: Iterable[Removal]) -> list[Removal]:
+    def completed(
+        self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
+    ) -> list[Removal]:
         """Return the `probed` removals. A file that the host has declined to restore is kept."""
+        del read
         removals: list[Removal] = []
         for removal in probed:
             if removal.disposition is not Disposition.FORGET:
