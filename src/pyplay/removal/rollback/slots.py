@@ -12,8 +12,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.model import Key
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.plan.model.removals import Disposition, by_machine
-from pyplay.recording.worker.holding import at_and_above
+from pyplay.recording.worker.holding import at_and_above, file_of
 from pyplay.removal.common.order import Graph
 from pyplay.removal.execute.notifying import read_by_handlers
 from pyplay.removal.rolling_prune import IN_USE_UNTIL_RESTART
@@ -65,6 +66,7 @@ def slots_of(
             slots[removal.key] = slots[removal.key]._replace(position=LATE, task="")
     for group in by_machine(changing).values():
         _wait_for_later(group, slots)
+        _wait_for_parts(group, slots)
     return slots
 
 
@@ -91,6 +93,16 @@ def _wait_for_later(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
     for removal in removals:
         if (cause := graph.waits_for(removal)) and cause.claim.host == removal.claim.host:
             slots[removal.key] = max(slots[removal.key], slots[cause.key])
+
+
+def _wait_for_parts(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None:
+    """Keep each file behind those of its parts that precede it. Its mode may return only after their content."""
+    of_parts: defaultdict[Key, list[Slot]] = defaultdict(list)
+    for key in (removal.key for removal in removals):
+        if kind_of(key.kind).is_part:
+            of_parts[file_of(key)].append(slots[key])
+        else:
+            slots[key] = max([slots[key], *of_parts[key]])
 
 
 def _behind_links(removals: Sequence[Removal], entries: Mapping[Key, LedgerEntry], planned: Planned) -> Iterator[Key]:
