@@ -419,6 +419,18 @@ def test_a_module_whose_whole_effect_is_a_file_is_undone_by_default(pyplay, etc,
     assert run(pyplay, "ledger", "list") == ""
 
 
+@pytest.mark.parametrize(("is_described", "name", "code"), [(True, "a", 0), (True, "b", 2), (False, "a", 2)])
+def test_a_rollback_judges_the_action_of_a_described_module_by_its_files(pyplay, etc, is_described, name, code):
+    description = "pyplay_resources:\n  rule: {kind: rule, identity: [name], actions: {text: [low, high]}}\n"
+    pyplay.write({"library/rule": WRITER} | ({"resources.yml": description} if is_described else {}))
+    for task in (rule("a", "low"), rule(name, "high")):
+        write_play(pyplay, etc, task)
+        run(pyplay, *APPLY)
+    said = run(pyplay, "rollback", "--auto-approve", code=code)
+    assert (etc / "a").read_text() == "low"
+    assert (f"what the task 'Rule' changed in {etc}/b." in said) == (name == "b")
+
+
 def test_such_a_file_is_kept_if_it_was_edited(pyplay, etc):
     pyplay.write({"library/rule": WRITER, "resources.yml": DESCRIPTION})
     write_play(pyplay, etc, rule("new.conf", "first"))

@@ -135,6 +135,10 @@ class Remover:
         """Return the rule that says how to remove or restore the resource of `entry`."""
         return rule_of(self.ledger, self._declarations, entry, claim)
 
+    def is_declared(self, claim: Claim) -> bool:
+        """Whether a `resources.yml` describes the module of `claim`."""
+        return bool(self._declarations.get(claim.action) or self._declarations.get(claim.module))
+
     def is_replicated(self, removal: Removal) -> bool:
         """Whether a server may share the resource of `removal` with other hosts, as in a database cluster."""
         declaration = self._declarations.get(removal.claim.action) or self._declarations.get(removal.claim.module)

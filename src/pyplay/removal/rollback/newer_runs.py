@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.removal.undo.observed import changed_database, file_removals, task_of
 from pyplay.removal.undo.undoing import RunUndo
 
 if TYPE_CHECKING:
@@ -33,6 +34,11 @@ class NewerRuns(RunUndo):
         needed = self._facts.named_by_actions
         for key in [key for key, action in needed.items() if is_repeated(action)]:
             del needed[key]
+
+    def files_of(self, action: Removal) -> list[Removal]:
+        """Return the files that changed during the task of `action`, unless that also changed a database."""
+        records = self._observed.get((action.key.scope, *task_of(action.claim)), [])
+        return [] if changed_database(records) else file_removals(records)
 
     def as_one_run(self, entries: Mapping[Key, LedgerEntry]) -> dict[Key, LedgerEntry]:
         """Return `entries` as if the first of the runs had made the changes of all."""

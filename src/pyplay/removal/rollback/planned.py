@@ -144,10 +144,13 @@ class RevisionActions:
         tasks = project.loader.tasks.values()
         self._tasks = {each for task in tasks for each in (stable_address(task.address), task.name) if each}
 
+    def has_task(self, claim: Claim) -> bool:
+        """Whether the revision has the task of `claim`, whatever its arguments."""
+        return not self._tasks.isdisjoint((stable_address(claim.address), claim.name))
+
     def has(self, action: LedgerEntry) -> bool:
         """Whether the revision runs `action` with the same arguments, as far as that is known."""
         claim, digest = action.claims[0], digest_of(action)
-        address = stable_address(claim.address)
         if claim.handler or not digest:
-            return not self._tasks.isdisjoint((address, claim.name))
-        return (claim.host, digest) in self._digests or (claim.host, address) in self._unknown
+            return self.has_task(claim)
+        return (claim.host, digest) in self._digests or (claim.host, stable_address(claim.address)) in self._unknown

@@ -59,6 +59,15 @@ def missing_handlers(removals: Iterable[Removal]) -> Iterator[tuple[Claim, str]]
             yield removal.claim, f"what the handler '{name}' loaded, because the revision lacks that handler"
 
 
+def unmet_settings(remover: Remover, settings: Sequence[Removal]) -> Iterator[tuple[Claim, str]]:
+    """Read the files of `settings` after the rollback, and yield those that are not in their former state."""
+    states = read_states(remover, {each.key: each.claim for each in settings})
+    for each in settings:
+        state, former = states.get(each.key), each.former
+        if each.key not in states or (former.items() - (state or {}).items() if former else state):
+            yield each.claim, f"what the task '{each.claim.shown_name}' changed in {each.entry.label}"
+
+
 def unmet_goals(
     remover: Remover, goals: Sequence[Goal], planned: Planned, restored: Collection[Key], run: str
 ) -> Iterator[Goal]:

@@ -162,7 +162,7 @@ class Reverts:
         self.needs_new_plan = is_first and (reverted != dict.fromkeys(self._assumed, "") or self._freezes_a_task())
         if not self.needs_new_plan:
             self.holding = replace(self.holding, reverts={}, as_wanted=planned.as_wanted, held=set(planned.held))
-        return self._completed(plan, project, removals, actions)
+        return self._completed(plan, remover, removals, actions)
 
     def _without_silent_hosts(self, plan: Plan) -> Plan:
         """Return `plan` without the idle hosts that are unreachable. They are not contacted again."""
@@ -232,19 +232,24 @@ class Reverts:
         frozen = set(self.holding.frozen).difference(self._changes.superseded)
         return any(key in frozen or file_of(key) in frozen for key in self._planned.uses)
 
-    def _completed(self, plan: Plan, project: Project, removals: Sequence[Removal], actions: RevisionActions) -> Plan:
+    def _completed(self, plan: Plan, remover: Remover, removals: Sequence[Removal], actions: RevisionActions) -> Plan:
         """Return `plan` with `removals` in the place of its orphans, and note what will remain."""
         planned, affected = self._planned, self._roles.affected & self._planned.hosts.keys()
         new = [each for each in self._changes.actions if each.claims[0].host in affected and not actions.has(each)]
         dropped = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
         dropped = list({each.claim.claimant: each for each in dropped if has_reported_change(each)}.values())
+        # A described module's action, such as ufw's log level, is a setting. Its files show whether it was set back.
+        repeated = (each for each in dropped if remover.is_declared(each.claim) and actions.has_task(each.claim))
+        settings = {each.claim.claimant: self._newer.files_of(each) for each in repeated}
+        self._settings = list({file.key: file for own in settings.values() for file in own}.values())
+        dropped = [each for each in dropped if not settings.get(each.claim.claimant)]
         files = remaining_files(self._ledger, self.share.target.stack, affected, removals, lambda _: False)
         left = [
             *((each.claim, f"the task '{each.claim.shown_name}'") for each in dropped),
             *remainder.unrecorded(self._goals.values(), planned),
             *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, Slot(0, 0)).task),
         ]
-        self._certain = [*remainder.remaining_lines(left), *notes_on(files), *self._doubts(plan, project)]
+        self._certain = [*remainder.remaining_lines(left), *notes_on(files), *self._doubts(plan, remover.project)]
         self._gone = {each.key for each in removals if each.gone}
         kept = {each.key for each in removals if not (each.changes or each.gone)}
         kept |= set(self.holding.frozen).difference(each.key for each in removals)  # no task changes those either
@@ -282,6 +287,7 @@ class Reverts:
         """Compare the hosts with their goals after the rollback `run`, and return the lines on what differs."""
         goals = [goal for goal in self._goals.values() if goal.claim.host in self._planned.hosts]
         restored = self._gone.union(each.key for each in remover.done if not each.reason or not each.former)
+        self._certain += remainder.remaining_lines(remainder.unmet_settings(remover, self._settings))
         return self._remain(list(remainder.unmet_goals(remover, goals, self._planned, restored, run)))
 
     def returning(self) -> list[str]:
