@@ -94,6 +94,20 @@ def test_a_file_that_the_controller_builds_is_restored_in_the_place_of_its_task(
     assert site.run("drift").code == 0
 
 
+def test_the_files_of_a_temporary_directory_are_made_again(site):
+    more = tasks(
+        '{name: Stage, file: {path: "{{ f }}.stage", state: directory}}',
+        '{name: Script, copy: {dest: "{{ f }}.stage/run", content: "cp {{ f }} {{ f }}.built\\n"}}',
+        '{name: Line, lineinfile: {path: "{{ f }}.stage/run", line: "true"}}',
+        '{name: Build, command: "sh {{ f }}.stage/run"}',
+        '{name: Clean, file: {path: "{{ f }}.stage", state: absent}}',
+    )
+    site.apply("one", *ONE_HOST, more=more)
+    site.apply("two", *ONE_HOST, more=more)
+    site.rollback()
+    assert site.files == {"a": "one", "a.built": "one"}
+
+
 def test_what_a_command_of_the_release_wrote_is_no_goal(site):
     more = tasks(
         '{name: Install, shell: "echo default >{{ f }}.conf"}',

@@ -169,12 +169,21 @@ def _is_by_other_run(entry: LedgerEntry, earlier: ChangeRecord, runs: Collection
 
 
 def _changed_back(changes: Iterable[ChangeRecord]) -> set[Key]:
-    """Return the resources that are left as they were. One host's edits of a file may also cancel each other."""
+    """Return the resources that are left as they were.
+
+    What was in a temporary directory has gone with it. One host's edits of a file may also cancel each other.
+    """
     by_key: defaultdict[Key, list[ChangeRecord]] = defaultdict(list)
     by_file: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)
+    gone: set[Key] = set()
     for change in changes:
         key = change.entry.key
         by_key[key].append(change)
+        if key.kind == "path" and change.change is Change.REMOVE and by_key[key][0].before is None:
+            inside = (each for each in by_key if each.scope == key.scope)
+            gone.update(each for each in inside if f"{each.id.file}/".startswith(f"{key.identity}/"))
+        else:
+            gone.discard(key)
         if key.kind == "part":
             by_file[key.scope, key.id.file, change.entry.claims[0].host].append(change)
     keys = {key for key, own in by_key.items() if len(own) > 1 and _is_same(own[0].before, own[-1].entry.attributes)}
@@ -182,7 +191,7 @@ def _changed_back(changes: Iterable[ChangeRecord]) -> set[Key]:
         before = Counter(dumps(each.before) for each in edits)
         if len(edits) > 1 and before == Counter(dumps(each.entry.attributes) for each in edits):
             keys.update(each.entry.key for each in edits)
-    return keys
+    return keys | gone
 
 
 def _is_same(before: Attributes | None, after: Attributes | None) -> bool:
