@@ -153,6 +153,33 @@ def test_a_task_that_is_not_selected_or_has_destroy_false_leaves_no_orphan(pypla
 
 
 @long
+@pytest.mark.parametrize(
+    ("look", "condition", "code"),
+    [
+        ({"stat": {"path": "{{ playbook_dir }}/t/sudoers.d/ann"}}, "not found.stat.exists", 0),
+        ({"getent": {"database": "passwd"}}, "'root' not in ansible_facts.getent_passwd", 0),
+        ({"stat": {"path": "{{ playbook_dir }}/t/sudoers.d/ann"}}, "found.stat.exists and wanted", 2),
+    ],
+)
+def test_a_task_that_only_the_host_keeps_from_running_leaves_no_orphan(pyplay, look, condition, code):
+    play(pyplay, look | {"register": "found"}, rule())
+    apply(pyplay)
+    play(pyplay, look | {"register": "found"}, rule(when=condition, vars={"wanted": False}))
+    done = prune(pyplay)
+    assert (done.code, (pyplay.root / "t/sudoers.d/ann").exists()) == (code, True), done
+
+
+@long
+def test_neither_does_a_line_whose_file_a_task_now_writes(pyplay):
+    pyplay.write({"t/sudoers.d/ann": "ann ALL=(ALL) ALL\n"})
+    play(pyplay, {"lineinfile": {"path": rule()["copy"]["dest"], "line": "ann ALL=(ALL) ALL"}})
+    apply(pyplay)
+    play(pyplay, rule())
+    done = prune(pyplay)
+    assert (done.code, (pyplay.root / "t/sudoers.d/ann").read_text()) == (0, "ann ALL=(ALL) ALL\n"), done
+
+
+@long
 def test_neither_does_a_limit(pyplay):
     pyplay.write({"hosts": "web1\nweb2\n", "t/sudoers.d/.keep": ""})
     write(pyplay, {"tasks": [rule("{{ item }}", loop="{{ ansible_play_hosts }}", run_once=True)]})

@@ -131,3 +131,12 @@ def test_a_database_user_goes_with_its_grants_and_its_database_in_one_apply(lab)
         said = run(lab, f"{PRUNE} {options}", code=0 if options else 2)  # a database keeps its owner
         remove_as_advised(lab, said)
         assert logins() == ["shop", "shop"]
+
+
+def test_a_key_stays_if_a_task_now_writes_its_whole_file(lab):
+    lab("reset", HOST)
+    write(lab, USER, KEY)
+    run(lab, "apply site.yml --auto-approve")
+    write(lab, USER, {"copy": {"dest": "/home/bob/.ssh/authorized_keys", "content": f"{PUBLIC_KEY}\n"}})
+    run(lab, PRUNE)
+    assert PUBLIC_KEY in lab.exec(HOST, ACCESS)

@@ -34,8 +34,9 @@ from pyplay.report.shown import join_names, one_line
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.plan.model.steps import Basis, Plan
+    from pyplay.removal.orphans.trace import Trace
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -56,16 +57,16 @@ def report_left_access(project: Project, console: Console, orphans: Orphans) -> 
     return FAILED
 
 
-def with_left_access(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
+def with_left_access(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> Orphans:
     """Return the probed orphans of `plan` with the lines about the access that they leave. Raises AuthorError."""
-    return _AccessSearch(remover, plan, basis).orphans()
+    return _AccessSearch(remover, plan, basis, trace).orphans()
 
 
 class _AccessSearch:
     """Compares the ledger with what `plan` declares and removes."""
 
-    def __init__(self, remover: Remover, plan: Plan, basis: Basis) -> None:
-        self._remover, self._plan, self._basis = remover, plan, basis
+    def __init__(self, remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> None:
+        self._remover, self._plan, self._basis, self._trace = remover, plan, basis, trace
         self._removals = {removal.key: removal for removal in plan.orphans.removals}
         self._declared = {
             key_of(name, step, resource): resource.after
@@ -128,7 +129,7 @@ class _AccessSearch:
         if removal is None:  # an earlier prune may have left it, or have kept it for another resource
             stays = bool(entry.ended) or all(claim.along for claim in entry.claims)
         elif removal.disposition is Disposition.KEEP:
-            stays = not removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN)
+            stays = not (removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN) or self._is_made_once(removal.claim))
         elif removal.disposition is Disposition.RESTORE:  # the former text of /etc/sudoers is the system's own
             stays = not removal.revoked and removal.key.id.file != "/etc/sudoers"
         else:
@@ -136,6 +137,15 @@ class _AccessSearch:
         claims = (claim for claim in entry.last_claims if claim.present)
         is_own = stays and all(claim.stack == self._basis.stack and self._remover.covers(claim) for claim in claims)
         return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
+
+    def _is_made_once(self, claim: Claim) -> bool:
+        """Whether the task of `claim` is skipped by the host's answers alone, as with `when: not rule.stat.exists`."""
+        evaluation = self._trace.by_host.get(claim.host, {}).get(claim.address)
+        if not (evaluation and evaluation.is_skipped and claim.item in (evaluation.skipped_items or ("",))):
+            return False
+        answers = {"ansible_facts", *self._trace.facts, *(each.task.register for each in self._trace.evaluations)}
+        names = {read.name.removeprefix("ansible_facts.") for read in evaluation.reads.guards}
+        return bool(names) and names <= answers
 
     def _goes_with_its_user(self, entry: LedgerEntry) -> bool:
         """Whether the resource is a key of a user whom a task or the prune removes."""

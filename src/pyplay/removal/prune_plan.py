@@ -89,7 +89,7 @@ def with_removals(
     command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
     orphans = replace(plan.orphans, removals=(*removals, *kept_for_doubt), notes=notes, existing_command=command)
     plan = replace(plan, orphans=orphans)
-    return replace(plan, orphans=with_left_access(remover, plan, basis)) if orphans.prunes else plan
+    return replace(plan, orphans=with_left_access(remover, plan, basis, trace)) if orphans.prunes else plan
 
 
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:

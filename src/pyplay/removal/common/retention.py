@@ -333,14 +333,14 @@ class _ScopeDecider:
         if removal.disposition is Disposition.REMOVE and service_may_need_it:
             is_dependency = kind == "package" and any(claim.along for claim in removal.claims)
             removal = replace(removal, preserved=self._services_and_packages if is_dependency else self._services)
-        if kind == "sudoers_rule" and any(file.identity in self._wanted.whole for file in removal.entry.needs):
-            return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
+        file = _file_of(removal.key.id)
+        files = (file, *(need.identity for need in removal.entry.needs))  # a key's identity has `~USER` for the home
+        if (kind == "sudoers_rule" or kind_of(kind).is_part) and not self._wanted.whole.isdisjoint(files):
+            reason = "another task writes the whole file"
+            return Removal(entry=removal.entry, claims=removal.claims, disposition=Disposition.FORGET, reason=reason)
         removal = unless_superseded(removal, self._planned_states)
         if not kind_of(kind).is_part or not removal.changes:
             return removal
-        file = _file_of(removal.key.id)
-        if file in self._wanted.whole:
-            return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
         if self._relied_on.get(file, "") > removal.entry.run:  # the names of runs sort by time
             return left_in_place(removal, "a newer task edits this file, and may rely on these lines")
         return replace(removal, preserved=self._parts.get(file, NOTHING_PRESERVED))
