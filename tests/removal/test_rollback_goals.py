@@ -108,6 +108,44 @@ def test_the_files_of_a_temporary_directory_are_made_again(site):
     assert site.files == {"a": "one", "a.built": "one"}
 
 
+@pytest.mark.parametrize(("condition", "code"), [("true", 0), ("v == '2'", 2)])
+def test_a_rebuilt_directory_is_named_only_if_the_release_began_to_empty_it(site, condition, code):
+    more = tasks(
+        f'{{name: Empty, file: {{path: "{{{{ f }}}}.d", state: absent}}, when: "{condition}"}}',
+        '{name: Directory, file: {path: "{{ f }}.d", state: directory}}',
+        '{name: Files, copy: {dest: "{{ f }}.d/{{ item }}", content: "{{ v }}"}, loop: [x, "{{ v }}"]}',
+    )
+    site.apply("one", *ONE_HOST, "-e", "v=1", more=more)
+    (site.top / "a.d/own").write_text("")
+    site.apply("one", *ONE_HOST, "-e", "v=2", more=more)
+    said = site.rollback(code=code).out
+    assert {file.name: file.read_text() for file in (site.top / "a.d").iterdir()} == {"x": "1", "1": "1"}
+    assert (f"the contents of path {site.top}/a.d." in said) == bool(code)
+
+
+def test_a_link_whose_target_a_command_deletes_is_named(site):
+    more = tasks(
+        '{name: Release, file: {path: "{{ f }}.r/{{ v }}", state: directory}}',
+        '{name: Link, file: {src: "{{ f }}.r/{{ v }}", dest: "{{ f }}.r/.current", state: link}}',
+        '{name: Clean, shell: "ls -d {{ f }}.r/* | head -n -1 | xargs -r rm -r"}',
+    )
+    for version in "v=1", "v=2":
+        site.apply("one", *ONE_HOST, "-e", version, more=more)
+    assert f"Not rolled back on a: path {site.top}/a.r/.current." in site.rollback(code=2).out
+
+
+def test_a_rollback_that_left_something_is_repeated_until_another_apply_follows(site):
+    site.apply("one", *ONE_HOST)
+    site.apply("two", *ONE_HOST)
+    site.apply("three", *ONE_HOST, more=tasks("{name: Migrate, command: echo 3}"))
+    for _ in range(2):
+        assert "the task 'Migrate'" in site.rollback(code=2).out
+        assert site.files == {"a": "two"}
+    site.apply("four", *ONE_HOST)
+    site.rollback()
+    assert site.files == {"a": "two"}
+
+
 def test_what_a_command_of_the_release_wrote_is_no_goal(site):
     more = tasks(
         '{name: Install, shell: "echo default >{{ f }}.conf"}',
@@ -149,6 +187,11 @@ def test_a_link_returns_to_the_release_that_is_named_after_its_time(site):
         (
             '{file: {path: "{{ top }}/../tree", mode: "0755"}}',
             '{file: {path: "{{ top }}/../tree", mode: "0700", recurse: true}}',
+            "the contents of path",
+        ),
+        (
+            '{file: {path: "{{ top }}/../tree", state: directory}}',
+            '{file: {path: "{{ top }}/../tree", state: absent}}',
             "the contents of path",
         ),
     ],

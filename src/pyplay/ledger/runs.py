@@ -54,6 +54,7 @@ class RunRecord:
         rolls_back_to: For a rollback, the apply whose revision it has.
         takes_back: For a rollback, the runs that it reverts. None before schema 11.
         returned: The hosts on which it has done so.
+        has_remainder: Whether it has named something that it could not roll back.
         is_followed_by_rejection: Whether a later apply has ended before it could be recorded, as at a syntax error.
     """
 
@@ -89,6 +90,7 @@ class RunRecord:
     rolls_back_to: str = ""
     takes_back: Sequence[str] | None = None
     returned: Sequence[str] = ()
+    has_remainder: bool = False
     is_followed_by_rejection: bool = False
 
     def has_name(self, name: str) -> bool:

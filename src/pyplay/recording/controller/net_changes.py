@@ -25,10 +25,14 @@ if TYPE_CHECKING:
 
 
 class Goal(NamedTuple):
-    """The changes of one resource, oldest first, each with its undo data."""
+    """The changes of one resource, oldest first, each with its undo data.
+
+    It `was_wiped` if a directory above it was removed first. Its earlier state is then unknown.
+    """
 
     records: Sequence[ChangeRecord]
     undo_data: Sequence[JsonObject]
+    was_wiped: bool
 
     @property
     def key(self) -> Key:
@@ -67,7 +71,7 @@ class Goal(NamedTuple):
     @property
     def is_visible(self) -> bool:
         """Whether the attributes show the change. They do not for a database's password, or the files of an archive."""
-        is_unknown = self.is_interim and not self.records[0].previous
+        is_unknown = self.was_wiped or (self.is_interim and not self.records[0].previous)
         if is_unknown or self.claim.module == DATA or kind_of(self.key.kind).saves_nothing or _is_edit(self.key):
             return False
         return self._has_other_attributes
@@ -82,6 +86,12 @@ class Goal(NamedTuple):
         earlier = self.earlier_claim
         is_repeated = earlier is not None and earlier.arguments == self.records[-1].entry.claims[0].arguments
         return self._has_other_attributes or kind_of(self.key.kind).saves_nothing or not is_repeated
+
+    @property
+    def has_lost_contents(self) -> bool:
+        """Whether the runs have removed a directory that existed before them, and that was not empty."""
+        removals = (data for each, data in zip(self.records, self.undo_data, strict=True) if _removes_directory(each))
+        return self.state is not None and any("directory" not in data for data in removals)
 
     def is_met_by(self, actual: Attributes | None) -> bool:
         """Whether a resource with the attributes `actual` is as it was before the runs."""
@@ -100,6 +110,7 @@ class NetChanges:
         undone: The claims of the changes that the ledger no longer has, as after an undo.
         actions: The entries of their actions, such as commands.
         goals: The resources that they have changed, and not changed back.
+        emptied: The directories that they have removed with their contents, and made again.
         transient: The resources that one of them has changed and changed back, as a drain does.
         superseded: Those of `goals` that another run has changed since.
     """
@@ -122,11 +133,10 @@ class NetChanges:
             by_run[change.entry.run].append(change)
         unchanged = _changed_back(each for each in changes if id(each) in current)
         self.transient = unchanged.union(*map(_changed_back, by_run.values()))
-        self.goals = {
-            key: Goal(chain, [json.loads(ledger.content(each.kept) or "{}") if each.kept else {} for each in chain])
-            for key, chain in chains.items()
-            if key not in unchanged
-        }
+        wiped = _wiped(each for each in changes if id(each) in current)
+        goals = [Goal(own, [_undo_data(ledger, each) for each in own], key in wiped) for key, own in chains.items()]
+        self.goals = {goal.key: goal for goal in goals if goal.key not in unchanged}
+        self.emptied = [goal for goal in goals if goal.key in unchanged and goal.has_lost_contents]
         self.superseded = {
             key
             for key in self.goals.keys() & entries.keys() - self.transient
@@ -137,6 +147,10 @@ class NetChanges:
     def changed_hosts(self) -> set[str]:
         """The hosts for which a resource differs from before."""
         return {each.entry.claims[0].host for goal in self.goals.values() if goal.is_change for each in goal.records}
+
+
+def _undo_data(ledger: Ledger, record: ChangeRecord) -> JsonObject:
+    return json.loads(ledger.content(record.kept) or "{}") if record.kept else {}
 
 
 def _records_of(ledger: Ledger, run: str, hosts: Collection[str]) -> Iterator[ChangeRecord]:
@@ -192,6 +206,22 @@ def _changed_back(changes: Iterable[ChangeRecord]) -> set[Key]:
         if len(edits) > 1 and before == Counter(dumps(each.entry.attributes) for each in edits):
             keys.update(each.entry.key for each in edits)
     return keys | gone
+
+
+def _wiped(changes: Iterable[ChangeRecord]) -> set[Key]:
+    """Return the resources whose first change follows the removal of a directory above them."""
+    emptied: defaultdict[str, set[str]] = defaultdict(set)  # by scope
+    is_wiped: dict[Key, bool] = {}
+    for change in changes:
+        key = change.entry.key
+        is_wiped.setdefault(key, key.id.file.startswith(tuple(emptied[key.scope])))
+        if _removes_directory(change):
+            emptied[key.scope].add(f"{key.identity}/")
+    return {key for key in is_wiped if is_wiped[key]}
+
+
+def _removes_directory(change: ChangeRecord) -> bool:
+    return change.change is Change.REMOVE and (change.before or {}).get("type") == "directory"
 
 
 def _is_same(before: Attributes | None, after: Attributes | None) -> bool:

@@ -2,7 +2,8 @@
 
 A *release* is an apply that had a new revision or changed a resource, together with its canaries and the failed
 attempts before it. Any other earlier apply stays, even if it was partial. A rollback is never a release: on the hosts
-that it has `returned`, it and the runs that it `takes_back` cancel each other.
+that it has `returned`, it and the runs that it `takes_back` cancel each other. If it has left a remainder, they do so
+only once another apply follows, so that a repeated rollback does not go further back.
 """
 
 from __future__ import annotations
@@ -199,7 +200,8 @@ def runs_after(ledger: Ledger, runs: Sequence[RunRecord], named: RunRecord) -> S
 def _attempts(runs: Sequence[RunRecord]) -> list[_Attempt]:
     names = {run.name for run in runs}
     cancelled: defaultdict[str, set[str]] = defaultdict(set)
-    for run in reversed(runs):
+    last_apply = max((run.name for run in runs if run.operation == "apply" and not run.rolls_back_to), default="")
+    for run in reversed([run for run in runs if not (run.has_remainder and run.name > last_apply)]):
         taken_back, returned = run.takes_back, set(run.returned)
         if run.rolls_back_to and taken_back is None:  # the record of release 0.10 has neither
             taken_back = [name for name in names if run.rolls_back_to < name < run.name]

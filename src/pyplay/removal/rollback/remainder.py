@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.removal.common.dispositions import describe
 from pyplay.removal.execute.reading import read_states
@@ -13,7 +14,7 @@ from pyplay.report.shown import join_names
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.plan.model.removals import Removal
     from pyplay.recording.controller.net_changes import Goal
     from pyplay.removal.execute.remover import Remover
@@ -38,9 +39,13 @@ def is_by_product(goal: Goal) -> bool:
     return goal.state is None and goal.claim.implied and bool(goal.claim.along) and not goal.claim.is_of_member
 
 
-def unrecorded(goals: Iterable[Goal], planned: Planned) -> Iterator[tuple[Claim, str]]:
-    """Yield the trees in which the runs have changed or deleted files of which the ledger has no record."""
-    for goal in goals:
+def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Planned) -> Iterator[tuple[Claim, str]]:
+    """Yield the trees in which the runs have changed or deleted files of which the ledger has no record.
+
+    An `emptied` directory does not count if the revision empties it, too.
+    """
+    lost = (goal for goal in emptied if all(use.resource.after for use in planned.uses.get(goal.key, ())))
+    for goal in (*goals, *lost):
         if (goal.state or {}).get("type") != "directory":
             continue
         claim, name = named(goal)
@@ -48,7 +53,7 @@ def unrecorded(goals: Iterable[Goal], planned: Planned) -> Iterator[tuple[Claim,
         repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
         options = {option for use in repeated for option, value in (use.step.arguments or {}).items() if value}
         is_set_again = changed & {"owner", "group", "mode"} <= options if options else False
-        if any("loss" in each or ("recursive" in each and not is_set_again) for each in goal.undo_data):
+        if goal.has_lost_contents or (any("recursive" in each for each in goal.undo_data) and not is_set_again):
             yield claim, f"the contents of {name}"
 
 
@@ -78,7 +83,8 @@ def unmet_goals(
     scopes = {goal.key.scope for goal in goals}
     entries = {key: entry for scope in scopes for key, entry in remover.ledger.entries(scope).items()}
     visible = {goal.key: _reading_claim(goal, entries) for goal in goals if goal.is_visible}
-    states = read_states(remover, visible)
+    targets = dict(_declared_targets(visible, entries, planned))
+    states = read_states(remover, {target: visible[key] for key, target in targets.items()} | visible)
     created = {goal.key.scope for goal in goals if goal.state is None and goal.key in restored}
     for goal in goals:
         if goal.key not in states:
@@ -87,8 +93,23 @@ def unmet_goals(
             is_met = goal.key.scope in created or goal.state is None  # it has gone with the package that brought it
         else:
             is_met = planned.is_met(goal, states[goal.key])
-        if not is_met:
+        is_dangling = goal.key in targets and states.get(targets[goal.key], {}) is None  # as after a clean-up command
+        if is_dangling or not is_met:
             yield goal
+
+
+def _declared_targets(
+    keys: Iterable[Key], entries: Mapping[Key, LedgerEntry], planned: Planned
+) -> Iterator[tuple[Key, Key]]:
+    """Yield each link among `keys` with its target, if the revision makes that."""
+    for key in keys:
+        link_target = entries[key].link_target if key in entries else None
+        if (
+            link_target
+            and (uses := planned.uses.get(target := Key(key.scope, *link_target)))
+            and uses[-1].resource.after
+        ):
+            yield key, target
 
 
 def _reading_claim(goal: Goal, entries: Mapping[Key, LedgerEntry]) -> Claim:

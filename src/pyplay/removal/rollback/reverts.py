@@ -246,7 +246,7 @@ class Reverts:
         files = remaining_files(self._ledger, self.share.target.stack, affected, removals, lambda _: False)
         left = [
             *((each.claim, f"the task '{each.claim.shown_name}'") for each in dropped),
-            *remainder.unrecorded(self._goals.values(), planned),
+            *remainder.unrecorded(self._goals.values(), self._changes.emptied, planned),
             *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, Slot(0, 0)).task),
         ]
         self._certain = [*remainder.remaining_lines(left), *notes_on(files), *self._doubts(plan, remover.project)]

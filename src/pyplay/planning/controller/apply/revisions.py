@@ -87,6 +87,7 @@ class Revisions(ApplyFeature):
             incomplete=sorted(incomplete) or None,
             succeeded=succeeded,
             returned=returned,
+            has_remainder=(isinstance(apply.source, Reverts) and bool(apply.source.remaining)) or None,
         )
 
     def _tell_status(self, target: RunRecord) -> None:
