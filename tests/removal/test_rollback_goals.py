@@ -163,6 +163,18 @@ def test_a_copy_goes_if_its_source_is_intact(site):
     assert site.files == {"a": "one"}
 
 
+@pytest.mark.parametrize(("target", "is_kept"), [("a", False), ("a.copy", True)])
+def test_a_copy_goes_if_its_source_is_a_link_to_an_intact_file(site, target, is_kept):
+    site.apply("one", *ONE_HOST)
+    (site.top.parent / "inner").symlink_to(site.top / "a")
+    (site.top.parent / "outer").symlink_to("inner")
+    copy = '{copy: {src: "{{ top }}/../outer", dest: "{{ f }}.copy", remote_src: true}}'
+    site.apply("one", *ONE_HOST, more=tasks(copy, "{shell: 'true'}"))
+    (site.top.parent / "inner").unlink()
+    (site.top.parent / "inner").symlink_to(site.top / target)
+    assert ("only remaining copy" in site.rollback(code=2).out, "a.copy" in site.files) == (is_kept, is_kept)
+
+
 def test_a_rejected_apply_protects_the_live_release_without_the_history(site):
     site.run.environ["PYPLAY_HISTORY"] = "false"
     good = site.apply("one", *ONE_HOST)

@@ -52,7 +52,7 @@ from pyplay.removal.undo.undo_blockers import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import Claim
     from pyplay.ledger.store.sql import Ledger
@@ -343,7 +343,8 @@ class RunUndo:
         removals = {removal.key: removal for removal in _without_losses_in_checkouts([*removals.values()])}
         copies = (each for key, each in removals.items() if each.changes and key in self._facts.before_command)
         sources = {source: each.claim for each in copies if (source := self._facts.source_of(each))}
-        facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]), sources=read(sources))
+        found = _read_through_links(read, sources, avoided=removals)
+        facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]), sources=found)
         kept = kept_by(AFTER_PROBE, removals, facts)
         removals |= kept
         keep_needed(removals, [removal.entry for removal in kept.values()])
@@ -450,6 +451,20 @@ def _version_of(entry: LedgerEntry) -> tuple[object, ...]:
 def _claim_of(change: ChangeRecord) -> Claim:
     """Return the claim of the task that made `change`. It is the only one that the record holds."""
     return change.entry.claims[0]
+
+
+def _read_through_links(
+    read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]],
+    paths: Mapping[Key, Claim],
+    avoided: Collection[Key],
+) -> dict[Key, Attributes | None]:
+    """Read `paths`. A link stands for its target, as it does for `copy`, unless that is one of `avoided`."""
+    states, visited = dict(read(paths)), {*avoided, *paths}
+    links = ((key, LedgerEntry(key=key, attributes=state).link_target) for key, state in states.items())
+    targets = {key: Key(key.scope, *target) for key, target in links if target}
+    if unread := {target: paths[key] for key, target in targets.items() if target not in visited}:
+        states |= _read_through_links(read, unread, visited)
+    return states | {key: states.get(target) for key, target in targets.items() if target not in avoided}
 
 
 def has_reported_change(action: Removal) -> bool:
