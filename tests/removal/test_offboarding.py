@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+import sys
 
 import pytest
 from prunes import apply, write
@@ -133,6 +134,34 @@ def test_a_destroy_removes_new_settings_and_keeps_those_that_were_empty(pyplay):
     for name in "git", "ini":
         text = (pyplay.root / "t" / name).read_text()
         assert ("empty" in text, "new" in text) == (True, False)
+
+
+@long
+@pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE_COLLECTIONS"), reason="PYPLAY_ORACLE_COLLECTIONS is not set")
+@pytest.mark.parametrize(("no_log", "by_hand"), [(False, ""), (True, ""), (False, "eve:x\n")])
+def test_a_new_file_of_web_logins_goes_with_its_last_user(pyplay, no_log, by_hand):
+    def declare(*users):
+        arguments = {"path": str(file), "name": "{{ item }}", "password": "Zq7canary"}
+        task = {"name": "Logins", "community.general.htpasswd": arguments, "loop": users, "no_log": no_log}
+        play(pyplay, task | {"vars": {"ansible_python_interpreter": sys.executable}})
+
+    def users():
+        return sorted(line.partition(":")[0] for line in file.read_text().splitlines()) if file.exists() else None
+
+    file = pyplay.root / "t/logins"
+    pyplay.environ["ANSIBLE_COLLECTIONS_PATH"] = os.environ["PYPLAY_ORACLE_COLLECTIONS"]
+    declare("ann", "bob")
+    apply(pyplay)
+    assert (pyplay("undo", "last", "--auto-approve").code, users()) == (0, None)
+    apply(pyplay)
+    declare("bob", "cy")
+    apply(pyplay, "--prune")
+    assert (pyplay("drift").code, users()) == (0, ["bob", "cy"])
+    file.write_text(file.read_text() + by_hand)
+    done = pyplay("destroy", "site.yml", "--auto-approve")
+    assert (done.code, users()) == (0, ["eve"] if by_hand else None), done
+    done = pyplay("undo", "last", "--auto-approve")
+    assert (done.code, users()) == (0, ["bob", "cy", "eve"] if by_hand else ["bob", "cy"]), done
 
 
 ED25519, RSA = "db ssh-ed25519 AAAAC3Nz", "db ssh-rsa AAAAB3Nz"

@@ -358,6 +358,9 @@ class RemovalCall:
             made_in = undo_data_of_all_runs.get(PLACE)
             if looked_in is not None and (not looked_in or looked_in != made_in):
                 return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)
+        if self._check and removal.key.kind == "htpasswd_user" and outcome.status is Status.DONE:
+            # A file that pyplay created is removed only if it is empty by then.
+            await self._remove_by_undo_module(remote, [{"kind": "htpasswd_user", "id": removal.key.identity}])
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._users.append(removal)
         if removal.key.kind == "user" and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:

@@ -95,7 +95,11 @@ class DeclaredResources:
             if self.ufw and check and change == "remove" and self.ufw.ends_login(result):
                 entry["kept"] = {"admits_login": True}
             entries.append(entry)
-        if file is not None:
+        if file and desired["kind"] == "htpasswd_user" and file.before is None and "create" in changes:
+            # The file goes with its last user. Other modules leave text behind, such as the heading of a section.
+            file.implied, file.wanted, file.unknown = True, {"type": "file"}, ["content"]
+            entries.insert(0, file.entry(file.predicted() if check else now, check))
+        elif file is not None:
             entries.append(Target.read("path", file.identity, file.before).entry(file.before, check))
         return entries
 

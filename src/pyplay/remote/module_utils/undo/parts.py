@@ -53,6 +53,15 @@ def undo(context, item):
     return DONE if changed or new != old else GONE
 
 
+def expect_web_login_removal(context: object, item: dict) -> str:
+    """In check mode, note the text that `htpasswd` leaves when it removes the user of `item`, and return DONE."""
+    name, user = part.split(item["id"])
+    with OpenPath(context, name) as file:
+        lines = context.texts.get(name, file.original().data).splitlines(True) if file.file_stat else []
+    context.texts[name] = b"".join(line for line in lines if line.partition(b":")[0] != encode(user))
+    return DONE
+
+
 def _without_file(item: dict) -> str:
     if item["returns"]:
         raise Missing

@@ -187,6 +187,8 @@ class FileRecorder:
         for entry in filter(is_change, entries):
             if entry["kind"] == "path" and entry["id"] == self.target.identity:
                 entry["kept"] = dict(_content_data(entry, self.old), **self.found)
+                if entry.get("implied"):  # it counts as empty; its lines are undone with the parts
+                    entry["kept"]["written"] = files.digest_of(b"")
             elif entry["kind"] != "path":
                 entry["kept"] = self._part_data()
 
