@@ -254,3 +254,16 @@ def test_status_names_only_the_host_that_is_down(site):
     site.run.write({"../down": "yes"})
     site.rollback(code=4)
     assert site.run("status", "--state", "problem", "--format", "names").out.split() == ["c"]
+
+
+def test_a_partial_rollback_keeps_the_claims_that_an_earlier_rolled_back_release_updated(site):
+    more = tasks(
+        '{name: Directory, file: {path: "{{ top }}", state: directory, follow: "{{ follows | default(true) }}"}}',
+        '{name: Job, copy: {dest: "{{ f }}.job", content: "{{ hour | default(2) }}"}, tags: job}',
+    )
+    site.apply("one", more=more)
+    site.apply("{{ 'two' if inventory_hostname == 'a' else 'one' }}", "-e", "follows=false", more=more)
+    site.rollback()
+    site.apply("one", "-e", "hour=14", "--tags", "job", more=more)
+    assert "only a newer revision declared it" not in site.rollback().out
+    assert site.files["b.job"] == "2"

@@ -301,7 +301,7 @@ class Reverts:
             is_planned = scope in hosts or any(key.scope == scope for key in planned.uses)
             for key, entry in self._ledger.entries(scope).items() if is_planned else ():
                 is_new = entry.claims and all(
-                    claim.run in self.subject.taken
+                    claim.host in self.subject.taken.get(claim.run, ())
                     and claim.host in hosts
                     and planned.undecided_position(claim) is None
                     for claim in entry.claims
