@@ -146,6 +146,17 @@ def test_what_has_no_record_is_named(site, good, bad, name):
     assert f"Not rolled back on a: {name}" in site.rollback(code=2).out
 
 
+def test_the_script_of_a_migration_goes_if_the_revision_runs_its_own(site):
+    more = tasks(
+        '{name: Script, copy: {dest: "{{ f }}.{{ v }}", content: "true"}}',
+        '{name: Migrate, command: "sh {{ f }}.{{ v }}"}',
+    )
+    for version in "12":
+        site.apply("one", *ONE_HOST, "-e", f"v={version}", more=more)
+    assert "Not rolled back on a: the task 'Migrate'." in site.rollback(code=2).out
+    assert site.files == {"a": "one", "a.1": "true"}
+
+
 def test_a_resource_that_a_command_changes_again_is_found_by_the_last_reading(site):
     site.run.write({"../spoil": ""})
     spoil = tasks('{name: Spoil, shell: "! test -s {{ top }}/../spoil || echo spoilt >{{ f }}", changed_when: false}')

@@ -10,6 +10,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.reports import action_digest, key_of
+from pyplay.plan.model.steps import Verdict
 from pyplay.plan.model.values import is_known
 from pyplay.recording.controller.releases import digest_of
 from pyplay.recording.worker.holding import HELD, NAMED, file_of
@@ -131,9 +132,12 @@ class RevisionActions:
     def __init__(self, plan: Plan, project: Project, ran: Iterable[LedgerEntry], codec: RowCodec) -> None:
         self._digests: set[tuple[str, str]] = set()  # each with its host
         self._unknown: set[tuple[str, str]] = set()  # the hosts and addresses of the tasks with unknown arguments
+        self._running: set[tuple[str, str]] = set()  # those of the tasks that are certain to run
         for name, host in planned_hosts(plan):
             for step in host.steps:
                 self._digests.add((name, action_digest(step, codec)))
+                if step.verdict is Verdict.ACTION:
+                    self._running.add((name, stable_address(step.address)))
                 if step.arguments is None or not is_known(step.arguments):
                     self._unknown.add((name, stable_address(step.address)))
         for action in ran:
@@ -151,3 +155,8 @@ class RevisionActions:
         if claim.handler or not digest:
             return not self._tasks.isdisjoint((address, claim.name))
         return (claim.host, digest) in self._digests or (claim.host, address) in self._unknown
+
+    def repeats(self, action: LedgerEntry) -> bool:
+        """Whether the revision has `action`, or runs its task with other arguments."""
+        claim = action.claims[0]
+        return self.has(action) or (claim.host, stable_address(claim.address)) in self._running

@@ -146,7 +146,7 @@ class Reverts:
         planned = self._planned = Planned(plan, self._transient)
         ran = self.subject.changes_of(self.share.target).actions
         actions = RevisionActions(plan, project, ran, self._ledger.codec)
-        self._newer.disregard_actions(actions.has)
+        self._newer.disregard_actions(actions.repeats)
         remover = Remover(project, console, self._ledger)
         schedule = Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
         probed = partial(self._probed, remover, plan, schedule)
