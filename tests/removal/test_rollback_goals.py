@@ -55,6 +55,15 @@ def test_an_unaffected_host_keeps_its_values_and_is_not_drained(site):
     assert "no longer runs" not in said
 
 
+def test_an_unaffected_host_with_a_newer_revision_skips_the_earlier_command(site):
+    more = tasks('{name: Deploy, shell: "echo {{ v }} >{{ f }}.app", register: r, tags: deploy}')
+    site.apply("one", "-e", "v=1", more=more)
+    site.apply("one", "-e", "v=2", "--tags", "deploy", "--limit", "b,c", more=more)
+    site.apply("two", "-e", "v=1", *ONE_HOST, more=more)
+    site.rollback()
+    assert site.files == everywhere("one") | {"a.app": "1\n", "b.app": "2\n", "c.app": "2\n"}
+
+
 def test_an_unaffected_host_skips_a_registered_health_check(site):
     check = (
         '{name: Health, shell: "echo health {{ inventory_hostname }} >>{{ top }}/log", register: h, until: not h.rc}'
@@ -203,6 +212,17 @@ def test_what_has_no_record_is_named(site, good, bad, name):
     assert f"Not rolled back on a: {name}" in site.rollback(code=2).out
 
 
+def test_the_script_of_a_migration_goes_if_the_revision_runs_its_own(site):
+    more = tasks(
+        '{name: Script, copy: {dest: "{{ f }}.{{ v }}", content: "true"}}',
+        '{name: Migrate, command: "sh {{ f }}.{{ v }}"}',
+    )
+    for version in "12":
+        site.apply("one", *ONE_HOST, "-e", f"v={version}", more=more)
+    assert "Not rolled back on a: the task 'Migrate'." in site.rollback(code=2).out
+    assert site.files == {"a": "one", "a.1": "true"}
+
+
 def test_a_resource_that_a_command_changes_again_is_found_by_the_last_reading(site):
     site.run.write({"../spoil": ""})
     spoil = tasks('{name: Spoil, shell: "! test -s {{ top }}/../spoil || echo spoilt >{{ f }}", changed_when: false}')
@@ -323,3 +343,16 @@ def test_status_names_only_the_host_that_is_down(site):
     site.run.write({"../down": "yes"})
     site.rollback(code=4)
     assert site.run("status", "--state", "problem", "--format", "names").out.split() == ["c"]
+
+
+def test_a_partial_rollback_keeps_the_claims_that_an_earlier_rolled_back_release_updated(site):
+    more = tasks(
+        '{name: Directory, file: {path: "{{ top }}", state: directory, follow: "{{ follows | default(true) }}"}}',
+        '{name: Job, copy: {dest: "{{ f }}.job", content: "{{ hour | default(2) }}"}, tags: job}',
+    )
+    site.apply("one", more=more)
+    site.apply("{{ 'two' if inventory_hostname == 'a' else 'one' }}", "-e", "follows=false", more=more)
+    site.rollback()
+    site.apply("one", "-e", "hour=14", "--tags", "job", more=more)
+    assert "only a newer revision declared it" not in site.rollback().out
+    assert site.files["b.job"] == "2"

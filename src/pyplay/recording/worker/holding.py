@@ -60,6 +60,7 @@ class Roles:
         reached: The hosts of the runs that are taken back. They run the plays that have no affected host.
         elsewhere: The affected hosts that another revision returns, or that `--limit` leaves out.
         omitted: The members that are not contacted at all.
+        with_revision: The hosts that had this revision before. On any other, its commands may do harm.
         reads_all: Whether idle hosts check their resources, too.
     """
 
@@ -67,6 +68,7 @@ class Roles:
     reached: frozenset[str]
     elsewhere: frozenset[str]
     omitted: frozenset[str]
+    with_revision: frozenset[str]
     reads_all: bool
 
 
@@ -118,7 +120,8 @@ class Holding:
         traits = traits_of(task.resolved_action)
         if contacts_host or traits.waits:
             is_drain = task.address in self.drains
-            gives_value = task.register and (never_changed(task) or not is_drain) and not traits.waits
+            may_repeat = not is_drain and (host in self.roles.with_revision or traits.may_manage)
+            gives_value = task.register and (never_changed(task) or may_repeat) and not traits.waits
             is_checked = self.roles.reads_all and traits.may_manage and not (traits.is_third_party or is_drain)
             if host in self._silent or not (is_read(task) or gives_value or is_checked):
                 return replace(task, when=(False,), loop=None)

@@ -80,6 +80,7 @@ class Reverts:
             reached=frozenset(subject.hosts if subject.taken_runs else ()),
             elsewhere=share.elsewhere | share.affected.intersection(omitted),
             omitted=frozenset(omitted),
+            with_revision=share.with_revision,
             reads_all=subject.named is not None,
         )
         self._chosen: set[Key] | None = None  # the resources that are reverted
@@ -146,7 +147,7 @@ class Reverts:
         planned = self._planned = Planned(plan, self._transient)
         ran = self.subject.changes_of(self.share.target).actions
         actions = RevisionActions(plan, project, ran, self._ledger.codec)
-        self._newer.disregard_actions(actions.has)
+        self._newer.disregard_actions(actions.repeats)
         remover = Remover(project, console, self._ledger)
         schedule = Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
         probed = partial(self._probed, remover, plan, schedule)
@@ -307,7 +308,7 @@ class Reverts:
             is_planned = scope in hosts or any(key.scope == scope for key in planned.uses)
             for key, entry in self._ledger.entries(scope).items() if is_planned else ():
                 is_new = entry.claims and all(
-                    claim.run in self.subject.taken
+                    claim.host in self.subject.taken.get(claim.run, ())
                     and claim.host in hosts
                     and planned.undecided_position(claim) is None
                     for claim in entry.claims

@@ -22,6 +22,7 @@ class Share(NamedTuple):
         elsewhere: The affected hosts of the other shares.
         unaffected: The hosts that have nothing to take back.
         without_target: The affected hosts that have had no good apply.
+        with_revision: The hosts whose own last good apply has the revision of `target`.
         free: The hosts and stable addresses of tasks that may change whatever they manage.
     """
 
@@ -30,6 +31,7 @@ class Share(NamedTuple):
     elsewhere: frozenset[str]
     unaffected: frozenset[str]
     without_target: frozenset[str]
+    with_revision: frozenset[str]
     free: Collection[tuple[str, str]]
 
 
@@ -53,6 +55,14 @@ def shares_of(subject: Subject, free: Collection[tuple[str, str]]) -> list[Share
         by_revision[targets.get(host, newest).revision].add(host)
     unaffected, without_target = frozenset(subject.hosts - affected), frozenset(affected - targets.keys())
     return [
-        Share(runs[revision], frozenset(hosts), frozenset(affected - hosts), unaffected, without_target, free)
+        Share(
+            target=runs[revision],
+            affected=frozenset(hosts),
+            elsewhere=frozenset(affected - hosts),
+            unaffected=unaffected,
+            without_target=without_target,
+            with_revision=frozenset(host for host, run in targets.items() if run.revision == revision),
+            free=free,
+        )
         for revision, hosts in (by_revision or {newest.revision: set[str]()}).items()
     ]
