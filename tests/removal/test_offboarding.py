@@ -64,6 +64,20 @@ def server(pyplay):
 
 
 @long
+def test_a_rollback_names_the_data_that_a_prune_deleted(server):
+    declarations = {"account": {**DECLARATIONS["account"], "undo": {**REMOVE, "data": True}}}
+    server.write({"resources.yml": json.dumps({"pyplay_resources": declarations})})
+    other = {"name": "Other", "account": {"name": "bob"}}
+    play(server, other, ACCOUNT)
+    apply(server)
+    play(server, other)
+    apply(server, "--prune", "--with-data")
+    done = server("rollback", "--auto-approve")
+    assert (done.code, names(server)) == (2, ["ann", "bob"])
+    assert "the data of account ann." in done.out
+
+
+@long
 @pytest.mark.parametrize("is_grant_dropped_first", [False, True])
 def test_a_grant_goes_with_its_account_and_only_then(server, is_grant_dropped_first):
     play(server, ACCOUNT, GRANT)

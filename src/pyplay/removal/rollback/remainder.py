@@ -57,6 +57,17 @@ def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Planned)
             yield claim, f"the contents of {name}"
 
 
+def lost_data(goals: Iterable[Goal], remover: Remover) -> Iterator[tuple[Claim, str]]:
+    """Yield the resources with data, such as databases, that the runs have removed. Those return empty."""
+    for goal in goals:
+        if goal.state is None or goal.key.kind == "path" or not remover.is_declared(goal.claim):
+            continue
+        removed = (each.entry for each in goal.records if each.entry.attributes is None)
+        if any(remover.rule(entry, goal.claim).data for entry in removed):
+            claim, name = named(goal)
+            yield claim, f"the data of {name}"
+
+
 def missing_handlers(removals: Iterable[Removal]) -> Iterator[tuple[Claim, str]]:
     """Yield each handler that has loaded a reverted resource, and that the revision lacks."""
     for removal in removals:

@@ -248,6 +248,7 @@ class Reverts:
         left = [
             *((each.claim, f"the task '{each.claim.shown_name}'") for each in dropped),
             *remainder.unrecorded(self._goals.values(), self._changes.emptied, planned),
+            *remainder.lost_data(self._goals.values(), remover),
             *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, Slot(0, 0)).task),
         ]
         self._certain = [*remainder.remaining_lines(left), *notes_on(files), *self._doubts(plan, remover.project)]
