@@ -49,6 +49,8 @@ GENERAL = {
     "removal/execute/dry_run.py": "whether what templates name is defined",
     "commands/explain/place.py": "the variable that the user asks about, and what its templates name",
     "commands/explain/definitions.py": "as `commands/explain/place.py`",
+    "commands/rollback_logins.py": "the names of option_sources.CONNECTION_VARIABLES, before any task has run",
+    "recording/worker/holding.py": "the magic variables with the hosts of a play and of a batch",
     "commands/doctor/examine.py": "a host's connection and become method, only to report them",
     "scheduler/graph/preview.py": "what templates name",
     "language/templating/accumulation.py": "what templates name",
