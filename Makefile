@@ -1,13 +1,11 @@
-# pyplay: `make demo` shows it at work, `make test` runs the short tests. Both need Python 3.11 or newer and nothing else.
+# pyplay: `make demo` shows it at work, `make test` runs the short tests. Both need Python 3.15 or newer and nothing else.
 PYTHON ?= python3
-# what ansible-core, Mitogen and pyinfra run on: the newest ansible-core wants a newer Python than pyplay
-RIVALS_PYTHON ?= $(PYTHON)
 VENV ?= .venv
 BIN = $(VENV)/bin
 INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check -c constraints.txt
 PYTEST = $(BIN)/python -m pytest
-# what ansible-core runs on, as the other side of the parity tests: Python 3.13 or newer
-ORACLE_PYTHON ?= $(PYTHON)
+# what ansible-core 2.16 runs on, in the parity tests: Python 3.10 to 3.12
+OLD_ORACLE_PYTHON ?= python3.12
 ORACLE = .venvs/oracle
 ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
 OLD_ORACLE = .venvs/old-oracle
@@ -89,7 +87,7 @@ test-hosts: $(VENV)/.installed-dev
 	LAB_DIR=$(LAB_DIR) FLEET=60 lab/with-hosts $(PYTEST) -q -m lab $(SAMPLED) $(TESTS)
 
 # Pins what is not pinned yet. UPGRADE=--upgrade moves all pins to the newest releases. It needs uv.
-LOCK = uv pip compile --quiet --universal --python-version 3.11 --no-annotate --custom-compile-command 'make constraints' $(UPGRADE)
+LOCK = uv pip compile --quiet --universal --python-version 3.15 --no-annotate --custom-compile-command 'make constraints' $(UPGRADE)
 constraints:
 	$(LOCK) --all-extras pyproject.toml -o constraints.txt
 	printf '%s\n' ansible-lint molecule pytest-testinfra | $(LOCK) - -o tests/tools/requirements.txt
@@ -152,7 +150,7 @@ clean:
 	rm -rf $(VENV) .demo .venvs dist build htmlcov site
 
 $(VENV)/.created:
-	$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11) and "pyplay needs Python 3.11 or newer: make PYTHON=/path/to/python3.11")'
+	$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 15) and "pyplay needs Python 3.15 or newer: make PYTHON=/path/to/python3.15")'
 	$(PYTHON) -m venv $(VENV)
 	touch $@
 
@@ -184,14 +182,13 @@ $(VENV)/.installed-bench: $(VENV)/.installed
 
 # With cryptography 51, ansible-core prints a deprecation warning at every start. Its network collections log in with paramiko.
 $(ORACLE)/.installed:
-	$(ORACLE_PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 13) and "ansible-core needs Python 3.13 or newer: make ORACLE_PYTHON=/path/to/python3.13")'
-	$(ORACLE_PYTHON) -m venv $(ORACLE)
+	$(PYTHON) -m venv $(ORACLE)
 	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko ncclient jxmlease xmltodict redis python-memcached pywinrm
 	touch $@
 
-# The other side of the tests of `compat = 2.16`. It supports Python up to 3.12.
+# The other side of the tests of `compat = 2.16`.
 $(OLD_ORACLE)/.installed:
-	$(PYTHON) -m venv $(OLD_ORACLE)
+	$(OLD_ORACLE_PYTHON) -m venv $(OLD_ORACLE)
 	$(OLD_ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.16.20' 'cryptography<51'
 	touch $@
 
@@ -200,10 +197,10 @@ $(VENV)/.collections: $(VENV)/.created
 	touch $@
 
 $(VENV)/.rivals: $(VENV)/.created
-	$(RIVALS_PYTHON) -m venv $(VENV)/ansible
+	$(PYTHON) -m venv $(VENV)/ansible
 	$(VENV)/ansible/bin/python -m pip install --quiet --disable-pip-version-check ansible-core
-	$(RIVALS_PYTHON) -m venv $(VENV)/rivals
+	$(PYTHON) -m venv $(VENV)/rivals
 	$(VENV)/rivals/bin/python -m pip install --quiet --disable-pip-version-check ansible-core mitogen pyinfra
-	$(RIVALS_PYTHON) -m venv $(VENV)/rust
+	$(PYTHON) -m venv $(VENV)/rust
 	$(VENV)/rust/bin/python -m pip install --quiet --disable-pip-version-check ansible-core-rs
 	touch $@
