@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 import sys
 from pathlib import Path
@@ -11,10 +10,9 @@ import pytest
 
 import pyplay
 
-PYTHONS = [sys.executable, *filter(None, os.environ.get("PYPLAY_PYTHONS", "").split(os.pathsep))]
 SCENE = """
 import os, signal, sys, threading, time
-from pyplay.base.fork_safety import ForkSafeLock, cached_property, fork
+from pyplay.base.fork_safety import ForkSafeLock, fork
 
 inside, go_on, done = threading.Event(), threading.Event(), []
 lock, parent = ForkSafeLock(), os.getpid()
@@ -31,9 +29,6 @@ def locked():
 
 def importing():
     import slow
-
-class Lazy:
-    value = cached_property(lambda self: pause())
 
 work = {work}
 threading.Thread(target=work, daemon=True).start()
@@ -52,19 +47,19 @@ go_on.set()
 """
 
 
-@pytest.mark.parametrize("python", PYTHONS)
 @pytest.mark.parametrize(
     ("work", "releases", "patience", "waited"),
     [
         ("locked", True, 200, True),
         ("importing", True, 200, True),
         ("locked", False, 0, False),
-        ("lambda: Lazy().value", False, 200, False),
     ],
 )
-def test_the_child_can_do_what_another_thread_was_doing(tmp_path, python, work, releases, patience, waited) -> None:
+def test_the_child_can_do_what_another_thread_was_doing(tmp_path, work, releases, patience, waited) -> None:
     (tmp_path / "slow.py").write_text("import __main__\n__main__.pause()\n")
     scene = SCENE.format(work=work, releases=releases, patience=patience)
     environ = {"PYTHONPATH": str(Path(pyplay.__file__).parents[1]), "PYTHONDONTWRITEBYTECODE": "1"}
-    done = subprocess.run([python, "-c", scene], cwd=tmp_path, env=environ, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [sys.executable, "-c", scene], cwd=tmp_path, env=environ, capture_output=True, text=True, check=False
+    )
     assert done.stdout == f"{10 + waited}\n", done.stderr

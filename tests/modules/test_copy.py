@@ -117,7 +117,7 @@ def test_new_remote_copies_keep_extended_attributes_and_read_only_directories(mo
     for name in ("tree/sub/file", "tree/sub", "tree"):
         try:
             os.setxattr(tmp_path / name, "user.note", b"kept")
-        except (AttributeError, OSError):
+        except AttributeError, OSError:
             pytest.skip("the file system has no extended attributes")
         (tmp_path / name).chmod(0o555)
     assert module("copy", src=f"{tmp_path}/tree/", dest=tmp_path / "copy", remote_src=True)["changed"]

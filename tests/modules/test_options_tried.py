@@ -96,7 +96,7 @@ def given_by_tasks(text: str) -> Iterator[tuple[str, set[str]]]:
         return
     try:
         parsed = list(yaml.load_all(text, Loader))  # derived from the safe loader
-    except (yaml.YAMLError, ValueError):
+    except yaml.YAMLError, ValueError:
         return
     for key, value in tasks_in(parsed):
         name = PREFIX.sub("", key) if isinstance(key, str) else ""

@@ -65,7 +65,7 @@ def of_module(module: Any) -> list[dict[str, Any]]:
     def fits(name: str, value: Any) -> bool:
         try:
             return not ArgumentSpecValidator({name: spec[name]}).validate({name: value}).error_messages
-        except (TypeError, AttributeError, ValueError):  # on suboptions that are no mapping
+        except TypeError, AttributeError, ValueError:  # on suboptions that are no mapping
             return False
 
     samples = {name: [value for value in values if fits(name, value)] for name, values in samples.items()}

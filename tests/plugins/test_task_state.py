@@ -1,7 +1,6 @@
 """A filter or lookup works as if each task had a process of its own, as it has under ansible-core."""
 
 import re
-import sys
 
 import pytest
 
@@ -30,11 +29,6 @@ COUNTERS = {
     "in_sqlite": "DB = sqlite3.connect(':memory:'); DB.execute('create table t (n)')\n"
     "def count(): return DB.execute('insert into t values (0)').lastrowid",
 }
-LOOPS = {
-    "current": "def count(): return asyncio.get_event_loop().run_until_complete(asyncio.sleep(0.01, 1))",
-    "kept": "L = asyncio.get_event_loop()\ndef count(): return L.run_until_complete(asyncio.sleep(0.01, 1))",
-    "own": "def count(): return asyncio.run(asyncio.sleep(0.01, 1))",
-}
 CALLS = {"filter": "0 | {}", "lookup": "lookup('{}')"}
 
 
@@ -59,8 +53,8 @@ def test_what_a_plugin_keeps_ends_with_the_task(pyplay, kind):
 @pytest.mark.long
 @pytest.mark.parametrize("kind", CALLS)
 def test_a_plugin_may_run_an_event_loop(pyplay, kind):
-    sources = LOOPS if sys.version_info < (3, 14) else {"own": LOOPS["own"]}
-    assert counts(pyplay, kind, sources) == {name: {"a1", "b1"} for name in sources}
+    source = "def count(): return asyncio.run(asyncio.sleep(0.01, 1))"
+    assert counts(pyplay, kind, {"own": source}) == {"own": {"a1", "b1"}}
 
 
 def test_a_file_without_state_is_not_run_for_each_task(pyplay):

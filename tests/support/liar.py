@@ -32,7 +32,7 @@ def _rewritten(header: bytes, body: bytes, lie: Any) -> tuple[bytes, bytes]:
     fields = json.loads(header)
     try:
         result = json.loads(body[: fields["out"]])
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         return header, body
     lie(result)
     body = json.dumps(result).encode()

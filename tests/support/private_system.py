@@ -9,20 +9,19 @@ import socket
 import traceback
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import pytest
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-T = TypeVar("T")
 
 _NEW_MOUNTS, _NEW_HOST_NAME, _NEW_USERS = 0x20000, 0x4000000, 0x10000000  # unshare(2)
 _BIND, _RECURSIVE, _PRIVATE = 0x1000, 0x4000, 0x40000  # mount(2)
 
 
-def in_child(work: Callable[[], T]) -> T:
+def in_child[T](work: Callable[[], T]) -> T:
     """Return the result of `work`, called in a forked child. An exception there fails the test."""
     reader, writer = os.pipe()
     pid = os.fork()
@@ -44,7 +43,7 @@ def in_child(work: Callable[[], T]) -> T:
     return result
 
 
-def in_private_system(top: Path, directories: Iterable[str], work: Callable[[], T]) -> T:
+def in_private_system[T](top: Path, directories: Iterable[str], work: Callable[[], T]) -> T:
     """Return the result of `work`, called as root in a child where `top/etc` is `/etc`, and so on for `directories`.
 
     The child's host name is "old". Skips the test if this machine allows no namespaces.
@@ -72,7 +71,7 @@ def _has_namespaces() -> bool:
     def attempt() -> bool:
         try:
             _unshare()
-        except (OSError, AttributeError):
+        except OSError, AttributeError:
             return False
         return True
 

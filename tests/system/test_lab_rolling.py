@@ -82,7 +82,7 @@ def get(address, port):
             connection.request("GET", "/")
             answer = connection.getresponse()
             return answer.read().decode() if answer.status == 200 else None
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         return None
 
 

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import threading
 from pathlib import PurePath
-from typing import IO, TYPE_CHECKING, Any, Unpack, get_origin, get_type_hints
+from typing import IO, TYPE_CHECKING, Any, TypeAliasType, Unpack, get_origin, get_type_hints
 
 from pyplay.api.values import (
     ApplyOptions,
@@ -165,9 +165,11 @@ def _plain(name: str, value: Any, hint: Any) -> Any:
     if hint in (Paths, Words):
         several = value if value.__class__ in (list, tuple) else [value]
         return [_plain(name, each, Path) for each in several]
-    kinds: Any = (str, os.PathLike) if hint == Path else (int, float) if hint is float else get_origin(hint) or hint
+    named: Any = hint.__value__ if isinstance(hint, TypeAliasType) else hint
+    kind: Any = get_origin(named) or named
+    kinds = (str, os.PathLike) if hint is Path else (int, float) if hint is float else kind
     if not isinstance(value, kinds):
-        wanted = "str or a path" if hint == Path else getattr(get_origin(hint) or hint, "__name__", "")
+        wanted = "str or a path" if hint is Path else getattr(kind, "__name__", "")
         raise TypeError(f"{name} must be {wanted}, not {type(value).__name__}")
     if name == "forks" and value < 1:
         raise ValueError("forks must be positive")

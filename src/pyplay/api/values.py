@@ -6,14 +6,14 @@ import os
 import threading  # noqa: TC003  # `calls` reads these annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
-from typing import Any, Literal, TypeAlias, TypedDict
+from typing import Any, Literal, TypedDict
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import JsonObject, ResultView, Variables  # noqa: TC001  # `calls` reads these annotations
 
-Path: TypeAlias = str | os.PathLike[str]
-Paths: TypeAlias = Path | Sequence[Path]
-Words: TypeAlias = str | Sequence[str]
+type Path = str | os.PathLike[str]
+type Paths = Path | Sequence[Path]
+type Words = str | Sequence[str]
 
 
 class Error(Exception):

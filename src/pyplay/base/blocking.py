@@ -11,12 +11,10 @@ A third party's filter or test may have side effects, so it must not run in an e
 from __future__ import annotations
 
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-
-T = TypeVar("T")
 
 
 class _Attempt(list["Callable[[], None]"]):
@@ -48,7 +46,9 @@ class SlowRendering(BlockingLookup):
     """A template has computed for too long on the event loop."""
 
 
-def without_blocking(function: Callable[..., T], *args: Any, repeatable: bool = True, side_effects: bool = True) -> T:
+def without_blocking[T](
+    function: Callable[..., T], *args: Any, repeatable: bool = True, side_effects: bool = True
+) -> T:
     """Return `function(*args)`. Raises BlockingLookup if the function is slow, or is about to do something slow.
 
     If the caller cannot repeat the call in a thread, it sets `repeatable` to false. Being slow then does not abort it.

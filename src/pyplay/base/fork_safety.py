@@ -7,19 +7,18 @@ what it guarded stays half done. So `fork` first takes every `ForkSafeLock` and 
 from __future__ import annotations
 
 import _imp  # the lock that `os.fork` takes too; the standard library has no public name for it
-import functools
 import os
 import sys
 import time
 from contextlib import ExitStack
 from threading import RLock, get_ident
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 from weakref import WeakSet
 
 if TYPE_CHECKING:
     from types import FrameType
 
-__all__ = ["ForkSafeLock", "cached_property", "fork"]
+__all__ = ["ForkSafeLock", "fork"]
 
 _RETRY_SECONDS, _MAX_WAIT_SECONDS = 0.002, 60
 
@@ -83,17 +82,3 @@ def _is_within_import(frame: FrameType | None) -> bool:
     while frame is not None and not frame.f_code.co_filename.startswith("<frozen importlib"):
         frame = frame.f_back
     return frame is not None
-
-
-if TYPE_CHECKING or sys.version_info >= (3, 12):
-    from functools import cached_property  # noqa: TID251
-else:
-
-    class cached_property(functools.cached_property):  # noqa: N801, TID251  # the standard library's name
-        """As in Python 3.12 and later: without the lock that all instances of a class share."""
-
-        def __get__(self, instance: object, _owner: type | None = None) -> Any:
-            if instance is None:
-                return self
-            value = vars(instance)[self.attrname] = self.func(instance)
-            return value

@@ -10,7 +10,7 @@ def user_name() -> str:
     """Return the user's name, or the number of a user who has none, as in some containers."""
     try:
         return getpass.getuser()
-    except (KeyError, OSError):
+    except KeyError, OSError:
         return str(os.getuid())
 
 

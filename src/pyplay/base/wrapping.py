@@ -40,7 +40,7 @@ def terminal_columns(stream: TextIO) -> int | None:
     """Return the width of `stream`, or None unless it is a terminal that knows its width."""
     try:
         return os.get_terminal_size(stream.fileno()).columns or None
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

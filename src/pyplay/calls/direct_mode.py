@@ -11,7 +11,7 @@ It also runs the lifecycle actions that the ledger has recorded for a removal (`
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, TypeAlias, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, NoAnswer, RunnerError
@@ -58,8 +58,8 @@ ANSWER = "answer"
 """The key of a result that holds what the host's function returned."""
 
 
-RecordedCall: TypeAlias = "tuple[Remote, dict[str, Any]]"
-DirectCall: TypeAlias = "Callable[[DirectAccess], Awaitable[Any]]"
+type RecordedCall = tuple[Remote, dict[str, Any]]
+type DirectCall = Callable[[DirectAccess], Awaitable[Any]]
 
 
 def as_options(variables: Variables) -> dict[str, Any]:
@@ -332,7 +332,7 @@ class DirectAccess:
                 return f"the action '{action['name']}' was not run: {target} may now be another machine"
             if "dialled" in action and not await self._is_same_delegate(action, ledger):
                 return f"the action '{action['name']}' was not run: the delegate {target} may now be another machine"
-        except (HostUnreachable, BecomeError, RunnerError):
+        except HostUnreachable, BecomeError, RunnerError:
             return f"the action '{action['name']}' failed: {target} is unreachable"
         return await self._run_action(action, target)
 

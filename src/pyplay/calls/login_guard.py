@@ -15,11 +15,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import ExitStack, closing, contextmanager, nullcontext
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.shortening import shorten
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address

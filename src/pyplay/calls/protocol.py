@@ -7,7 +7,7 @@ answer. The host reads each kind of resource with a *survey*, a class in `remote
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import Result, is_list
@@ -47,7 +47,7 @@ TREES = "_trees"
 """The result key with the answers to the read option `tree`, in their order. See `inspection.trees`."""
 DIFFERENCES = "_differences"
 """The result key that answers `Terms.differences`: a list of [path, what differs, present attributes]."""
-Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
+type Check = Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]
 """Takes the resources that a host has reported and the call's result. Returns the valid resources, or raises."""
 
 

@@ -56,7 +56,7 @@ def _digests(source: str, names: Iterable[str]) -> dict[str, str]:
             # The host can add lines to rsync's output, and must not choose a file outside the source.
             if path.resolve().is_relative_to(Path(source).resolve()) and path.is_file():
                 digests[name] = _digest(str(path), path.stat().st_ctime_ns)
-        except (OSError, ValueError, RuntimeError):  # rsync reports a file that it cannot read
+        except OSError, ValueError, RuntimeError:  # rsync reports a file that it cannot read
             continue
     return digests
 

@@ -8,10 +8,10 @@ connections are the only way left to undo that.
 from __future__ import annotations
 
 from contextlib import contextmanager, nullcontext
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.keywords import DESTINATION
 from pyplay.run.runs import run_plays
 from pyplay.scheduler.dispatcher import run_quietly

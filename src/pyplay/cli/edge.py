@@ -92,7 +92,7 @@ def _is_playbook(path: str) -> bool:
 
     try:
         lines = map(str.strip, decode(read_bytes(path), path).splitlines())
-    except (OSError, AuthorError):
+    except OSError, AuthorError:
         return False
     first = next((line for line in lines if line and not line.startswith(("#", "%"))), "")
     return first.startswith(("-", "[", "$ANSIBLE_VAULT"))
@@ -128,7 +128,7 @@ def run_guarded(run: Callable[[], int], program: Program | None = None) -> int:
     except click.ClickException as error:
         _report_usage_error(error, program)
         return error.status if isinstance(error, HintedUsageError) else 2
-    except (click.Abort, KeyboardInterrupt):
+    except click.Abort, KeyboardInterrupt:
         _print_error(interrupt_message(name))
         return INTERRUPTED
     except AuthorError as error:

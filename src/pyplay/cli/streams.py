@@ -86,7 +86,7 @@ def silence(stream: TextIO) -> None:
     """Discard further output to a standard stream that can no longer be written."""
     try:
         number = stream.fileno()
-    except (io.UnsupportedOperation, ValueError):
+    except io.UnsupportedOperation, ValueError:
         return
     os.dup2(os.open(os.devnull, os.O_WRONLY), number)
 

@@ -207,7 +207,7 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
     """Apply a plan, and return the exit code. A new plan is shown and needs approval. Raises AuthorError."""
     try:
         return _apply(request, caller)
-    except (AuthorError, KeyboardInterrupt):
+    except AuthorError, KeyboardInterrupt:
         from pyplay.commands.rollback_subject import note_rejected_apply  # noqa: PLC0415
 
         note_rejected_apply(request.run or RunRequest.of(request.overrides or {}))

@@ -177,10 +177,12 @@ class _Packer:
 def _added(earlier: Any, value: Any) -> list[Any] | dict[Any, Any] | None:
     """Return the rest of `value` if that starts with the very members of `earlier`, and otherwise None."""
     count = len(earlier)
-    if type(earlier) is not type(value) or count > len(value) or not all(map(operator.is_, earlier, value)):
+    if type(earlier) is not type(value) or count > len(value):
+        return None
+    if not all(map(operator.is_, earlier, value, strict=False)):
         return None
     if type(earlier) is list:
         return value[count:]
-    if all(map(operator.is_, earlier.values(), value.values())):
+    if all(map(operator.is_, earlier.values(), value.values(), strict=False)):
         return dict(islice(value.items(), count, None))
     return None

@@ -6,10 +6,10 @@ workers inherit.
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.model import Origin
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.vault import HEAD_SIZE, VaultText, is_vault_text, vault_text_of
 from pyplay.language.collections.finder import Collections

@@ -420,7 +420,7 @@ class Worker:
             if result is None and is_synchronous:
                 with running_ahead():  # makes lookups raise NotAhead, because they may block
                     result = run_without_suspending(run.run())
-        except (AuthorError, NotAhead):
+        except AuthorError, NotAhead:
             return None
         return result
 

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import field
 from pathlib import Path
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlsplit
 
 from pyplay.base.dataclass import dataclass
@@ -33,8 +33,6 @@ if TYPE_CHECKING:
     from pyplay.galaxy.server import ContentServer, Progress, Release
     from pyplay.galaxy.sources import Sources
 
-_Item = TypeVar("_Item")
-_Result = TypeVar("_Result")
 _URL_CREDENTIALS = re.compile(r"^(https?://)[^/]*@")
 _MAX_NAME_BYTES = 128
 MAX_CONCURRENT_DOWNLOADS = 4
@@ -244,7 +242,9 @@ def check_listed_hashes(staged: StagedContent, release: Release) -> None:
             )
 
 
-def map_in_threads(function: Callable[[_Item, tuple[int, int]], _Result], items: Sequence[_Item]) -> list[_Result]:
+def map_in_threads[Item, Result](
+    function: Callable[[Item, tuple[int, int]], Result], items: Sequence[Item]
+) -> list[Result]:
     """Return `function(item, (number, count))` for each item, called in threads."""
     with ThreadPoolExecutor(MAX_CONCURRENT_DOWNLOADS) as pool:
         return list(pool.map(function, items, [(number + 1, len(items)) for number in range(len(items))]))

@@ -5,10 +5,10 @@ Source: the responses of galaxy.ansible.com and of pulp-ansible; the requests of
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode, urljoin
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.network.urls import display_url, origin_of_url, resolve_link

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import tempfile
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.fork_safety import cached_property
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.mirror.constraints import Constraint
 from pyplay.galaxy.names import ContentKind, SourceType

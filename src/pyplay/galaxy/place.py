@@ -86,6 +86,6 @@ def _try_exchange(one: Path, other: Path) -> bool:
     """Swap two directories atomically. Return False if the system does not support that."""
     try:
         rename = ctypes.CDLL(None, use_errno=True).renameat2
-    except (AttributeError, OSError):
+    except AttributeError, OSError:
         return False
     return rename(_AT_FDCWD, os.fsencode(one), _AT_FDCWD, os.fsencode(other), _EXCHANGE) == 0

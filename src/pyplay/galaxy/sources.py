@@ -6,7 +6,7 @@ from contextlib import suppress
 from fnmatch import fnmatchcase
 from itertools import dropwhile
 from operator import methodcaller
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from pyplay.base.dataclass import dataclass, replace
@@ -20,8 +20,6 @@ if TYPE_CHECKING:
     from pyplay.galaxy.lock import LockEntry
     from pyplay.galaxy.names import ContentAddress
     from pyplay.galaxy.server import ContentServer, Release
-
-_T = TypeVar("_T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,7 +113,7 @@ class Sources:
 
         return self.query_mirrors(str(address), query)
 
-    def query_mirrors(self, name: str, query: Callable[[ContentServer], _T]) -> tuple[ContentServer, _T] | None:
+    def query_mirrors[T](self, name: str, query: Callable[[ContentServer], T]) -> tuple[ContentServer, T] | None:
         """Call `query` on each mirror that is configured for `name`, and skip those for which it raises NotFoundError.
 
         Return the first remaining mirror with its result, or None if no mirror has the item.
@@ -138,7 +136,7 @@ class Sources:
             self._found[name] = found
         return self._found[name]
 
-    def _query_or_raise(self, name: str, kind: str, query: Callable[[ContentServer], _T]) -> tuple[ContentServer, _T]:
+    def _query_or_raise[T](self, name: str, kind: str, query: Callable[[ContentServer], T]) -> tuple[ContentServer, T]:
         sources = self._sources_for(name)
         if answer := self._query(sources, query):
             return answer
@@ -152,9 +150,9 @@ class Sources:
             "not-found", f"the {kind} {name} was not found at {tried}", help="check its name and version"
         )
 
-    def _query(
-        self, sources: Sequence[ConfiguredSource], query: Callable[[ContentServer], _T]
-    ) -> tuple[ContentServer, _T] | None:
+    def _query[T](
+        self, sources: Sequence[ConfiguredSource], query: Callable[[ContentServer], T]
+    ) -> tuple[ContentServer, T] | None:
         for source in sources:
             if self._offline and not source.server.url.startswith("file:"):
                 continue

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import operator
 import re
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.semver import SortKey, sort_key
 
 if TYPE_CHECKING:

@@ -14,11 +14,11 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from enum import Enum, auto
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, PyplayError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.prefixes import short_name
 from pyplay.calls.examine import Terms, examine, is_world_readable, place_of
 from pyplay.calls.protocol import IDS

@@ -76,7 +76,7 @@ def tree_state(text: object) -> TreeState | None:
     """Return the answer that a host has sent as JSON `text`, or None if that is not one."""
     try:
         answer = json.loads(text) if isinstance(text, str) else None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     if not is_map(answer):
         return None

@@ -13,9 +13,9 @@ import hashlib
 import json
 import sys
 import zlib
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.model import (
     AS_RECORDED,
     IDENTITY,

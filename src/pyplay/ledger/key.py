@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.user_key import DecryptionError, Key
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ through it, so it also works in `documents.update`.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.ledger.selection import Entries, Fetched, Selection
 
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Document, Key, LedgerEntry, Transaction
     from pyplay.ledger.store.sql import Ledger
 
-T = TypeVar("T")
 
 GROUP_SIZE = 50
 """How many scopes are read together. This limits the memory that a large fleet needs."""
@@ -61,7 +60,7 @@ def each_scope(
             yield scope, view
 
 
-def in_groups(values: Iterable[T]) -> Iterator[list[T]]:
+def in_groups[T](values: Iterable[T]) -> Iterator[list[T]]:
     """Yield `values` in lists of at most `GROUP_SIZE`."""
     listed = list(values)
     for start in range(0, len(listed), GROUP_SIZE):

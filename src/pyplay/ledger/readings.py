@@ -10,7 +10,7 @@ An archive, a checkout or a copied tree also has a *manifest*, with the state of
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.ledger.model import AS_RECORDED
 
@@ -24,9 +24,9 @@ if TYPE_CHECKING:
 FILE_ATTRIBUTES = ("type", "content", "owner", "group", "mode")
 """The attributes that a manifest has for each file, in this order. None stands for one that is not compared."""
 
-FileState: TypeAlias = "list[str | None]"
+type FileState = list[str | None]
 """The state of one file of a tree: its values for those attributes."""
-Manifest: TypeAlias = "dict[str, FileState]"
+type Manifest = dict[str, FileState]
 """The state of each file of a tree, by its path."""
 
 _NOTHING: Attributes = {}

@@ -8,7 +8,7 @@ stored in the ledger, because their task may be deleted by then.
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.parts import RemoteCall, SendCall
     from pyplay.tasks.run_mode import RunnableTask
 
-TaskRunFactory: TypeAlias = "Callable[[TaskContext, Task, str], RunnableTask]"
+type TaskRunFactory = Callable[[TaskContext, Task, str], RunnableTask]
 """Returns the run of a trigger's action on a host. Its changes must not be recorded in the ledger."""
 
 FIRES = "pyplay_triggered"

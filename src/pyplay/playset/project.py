@@ -10,7 +10,7 @@ import os
 import sys
 from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 from urllib.parse import quote
@@ -19,7 +19,6 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.portable import path_of_descriptor
 from pyplay.base.source import inputs
 from pyplay.base.source.diagnostic_text import escape

@@ -85,7 +85,7 @@ def digest(stored: Any) -> str:
 
 def to_yaml(stored: Any) -> str:
     """Return a stored value as YAML for a run. Untrusted strings are tagged `!unsafe`, so they are never rendered."""
-    return str(yaml.serialize(_node(stored), Dumper=yaml.SafeDumper))  # pyright: ignore[reportUnknownMemberType]
+    return str(yaml.serialize(_node(stored), Dumper=yaml.SafeDumper))
 
 
 def _node(stored: Any) -> yaml.Node:

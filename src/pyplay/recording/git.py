@@ -183,7 +183,7 @@ class Git:
         command = ["git", "--no-optional-locks", "-C", str(self._directory), *arguments]
         try:
             done = subprocess.run(command, env=environ, stdin=subprocess.DEVNULL, capture_output=True, check=False)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
         return None if done.returncode else os.fsdecode(done.stdout).strip()
 

@@ -12,14 +12,13 @@ from __future__ import annotations
 
 import shlex
 from contextlib import contextmanager
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.fork_safety import cached_property
 from pyplay.calls.login_guard import WARN
 from pyplay.inspection.observed import forget_observed
 from pyplay.language.playbook.addresses import Address, stable_address

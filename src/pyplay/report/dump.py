@@ -35,7 +35,7 @@ def dump(value: Any, *, indent: int | None = None, separators: tuple[str, str] |
     form: dict[str, Any] = {"sort_keys": True, "indent": indent, "separators": separators, "ensure_ascii": False}
     try:
         return json.dumps(value, default=_to_text, **form)
-    except (TypeError, ValueError):  # mixed key types cannot be sorted, and 5,000-digit numbers cannot be written
+    except TypeError, ValueError:  # mixed key types cannot be sorted, and 5,000-digit numbers cannot be written
         return json.dumps(make_serializable(value), default=_to_text, **form)
 
 

@@ -14,9 +14,9 @@ from __future__ import annotations
 import json
 import re
 from bisect import bisect
-from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.shortening import common_start
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.secrecy.index import mask_spans
@@ -194,7 +194,7 @@ def _shared_start(line: str, models: Sequence[str], placeholder: str = HIDDEN) -
     """Return the whole words with which both `line` and one of the sorted `models` start, and then `placeholder`."""
     position = bisect(models, line)
     neighbours = models[max(position - 1, 0) : position + 1]
-    start = line[: max((sum(takewhile(bool, map(str.__eq__, line, model))) for model in neighbours), default=0)]
+    start = max((common_start(line, model) for model in neighbours), key=len, default="")
     if start == line:
         return line
     pieces = _WORD.split(start.rstrip("*"))

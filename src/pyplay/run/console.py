@@ -5,13 +5,13 @@ from __future__ import annotations
 import os
 import sys
 from contextlib import contextmanager
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, TextIO
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.wrapping import terminal_columns, wrap
 
 if TYPE_CHECKING:

@@ -42,7 +42,7 @@ def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # no
 
         try:
             return getpass(prompt)  # on the terminal, where wrappers wait for it; they may pipe both outputs
-        except (EOFError, KeyboardInterrupt):
+        except EOFError, KeyboardInterrupt:
             sys.stderr.write("\n")
             raise KeyboardInterrupt from None
     return sys.stdin.readline().rstrip("\r\n")

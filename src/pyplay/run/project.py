@@ -7,14 +7,13 @@ replay them.
 from __future__ import annotations
 
 import os
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import shell_word
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs, limits
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.ownership import is_world_writable, other_owner

@@ -177,7 +177,7 @@ def _is_delegated_to_device(project: Project, task: Task) -> bool:
     try:
         file = project.search.find(task.action, roles=task.role_paths, collections=task.collections)
         return is_for_devices(file, project.search.collections)
-    except (AuthorError, OSError):  # the task reports that, if it runs
+    except AuthorError, OSError:  # the task reports that, if it runs
         return False
 
 

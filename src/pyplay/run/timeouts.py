@@ -6,7 +6,7 @@ import importlib
 import threading
 import time
 from contextlib import suppress
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 
@@ -15,11 +15,10 @@ if TYPE_CHECKING:
 
     from pyplay.run.project import Project
 
-T = TypeVar("T")
 _SECONDS = 1.8
 
 
-def without_hanging(project: Project, url: str | None, work: Callable[[], T], most: float = _SECONDS) -> T:
+def without_hanging[T](project: Project, url: str | None, work: Callable[[], T], most: float = _SECONDS) -> T:
     """Return what `work` returns, which uses the database at `url`. Raises AuthorError, also if that takes too long.
 
     All of a command's requests to one server share the time, and this one gets at `most` that many seconds of it. The

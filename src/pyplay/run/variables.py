@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING
-
-from pyplay.base.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -210,7 +210,7 @@ def without_effects(evaluate: Callable[..., Any], *args: Any, default: Any = Non
     token = AHEAD.set(True)
     try:
         return evaluate(*args)
-    except (AuthorError, NotAhead):
+    except AuthorError, NotAhead:
         return default
     finally:
         AHEAD.reset(token)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import contextmanager, suppress
 from itertools import count
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.context import RunContext
     from pyplay.tasks.contract.executor import StoppedTask
 
-LoadedPlaybook: TypeAlias = "tuple[str, Sequence[Play]]"
+type LoadedPlaybook = tuple[str, Sequence[Play]]
 """A playbook's name on the command line, and its plays. An ad-hoc command has no name."""
 
 

@@ -15,10 +15,10 @@ from __future__ import annotations
 import asyncio
 import functools
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.marks import is_lazy
 from pyplay.language.templating.watch import RenderWatch
@@ -29,7 +29,6 @@ if TYPE_CHECKING:
 
     from pyplay.tasks.threads import RenderThreads
 
-T = TypeVar("T")
 
 _TICKS_PER_TURN = 2  # many quick renderings in a row let the event loop run after about 0.1 s
 _PAUSE_SECONDS = 0.001
@@ -128,7 +127,7 @@ class Evaluator:
 
         return RenderWatch(seconds_on_loop(self._limit), on_tick=on_tick).watching()
 
-    async def run(self, function: Callable[..., T], *args: Any) -> T:
+    async def run[T](self, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`. The function may be aborted in a template or a lookup, and then called again."""
         if self.is_overdue:
             await self.give_way()
@@ -144,7 +143,7 @@ class Evaluator:
             while self.is_overdue:  # noqa: ASYNC110  # the pause lets an answer pass through several callbacks
                 await asyncio.sleep(_PAUSE_SECONDS)
 
-    async def in_thread(self, function: Callable[..., T], *args: Any, computes: bool = False) -> T:
+    async def in_thread[T](self, function: Callable[..., T], *args: Any, computes: bool = False) -> T:
         """Return `function(*args)`, run in a thread. `computes` says that it is known to need much CPU time."""
         await asyncio.sleep(0)  # look-ahead drops a coroutine that suspends, and no thread should work for it then
         if self._threads is None:

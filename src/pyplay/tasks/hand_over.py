@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, HANDED_OVER_PREFIX, short_name

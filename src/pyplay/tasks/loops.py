@@ -211,7 +211,7 @@ def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any
         if len(raws) != len(values):
             return templar.lookup(name, values)
         parsed_terms = [_parse_if_literal(raw, value) for raw, value in zip(raws, values, strict=False)]
-        was_parsed = any(map(operator.is_not, parsed_terms, values))
+        was_parsed = any(map(operator.is_not, parsed_terms, values, strict=True))
     else:
         parsed_terms = _parse_if_literal(raw_terms, terms)
         was_parsed = parsed_terms is not terms

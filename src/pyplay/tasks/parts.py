@@ -8,7 +8,7 @@ For example, a plan uses `around_call` to probe the host in place of changing it
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple, ParamSpec, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.tasks.keywords import FalseCondition, first_false
@@ -25,15 +25,13 @@ if TYPE_CHECKING:
     from pyplay.tasks.file_watch import FileWatch
     from pyplay.tasks.remote import TaskRemote
 
-P = ParamSpec("P")
-T = TypeVar("T")
 
-RunItem: TypeAlias = "Callable[[], Awaitable[Result]]"
-RunAttempts: TypeAlias = "Callable[[int], Awaitable[Result]]"
-RunAction: TypeAlias = "Callable[[ActionCall], Awaitable[Result]]"
-SendCall: TypeAlias = "Callable[[RemoteCall], Awaitable[Result]]"
-CallMiddleware: TypeAlias = "Callable[[SendCall, RemoteCall], Awaitable[Result]]"
-FindUnchanged: TypeAlias = "Callable[[TaskRemote, str, Sequence[ModuleOptions]], Awaitable[Mapping[int, object]]]"
+type RunItem = Callable[[], Awaitable[Result]]
+type RunAttempts = Callable[[int], Awaitable[Result]]
+type RunAction = Callable[[ActionCall], Awaitable[Result]]
+type SendCall = Callable[[RemoteCall], Awaitable[Result]]
+type CallMiddleware = Callable[[SendCall, RemoteCall], Awaitable[Result]]
+type FindUnchanged = Callable[[TaskRemote, str, Sequence[ModuleOptions]], Awaitable[Mapping[int, object]]]
 
 PREFETCHED = "prefetched"
 """The keyword that carries a call's prefetched host state.
@@ -118,7 +116,9 @@ class ItemParts:
 NO_PARTS = ItemParts()
 
 
-def chain(middleware: Sequence[Callable[Concatenate[Callable[P, T], P], T]], last: Callable[P, T]) -> Callable[P, T]:
+def chain[**P, T](
+    middleware: Sequence[Callable[Concatenate[Callable[P, T], P], T]], last: Callable[P, T]
+) -> Callable[P, T]:
     """Return a function that goes through `middleware`, in order, to `last`."""
     for each in middleware[::-1]:
         last = partial(each, last)

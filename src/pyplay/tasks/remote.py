@@ -472,7 +472,7 @@ class TaskRemote:
         """
         try:
             await self._access.connections.runner(destination, self._request.owner)
-        except (PyplayError, OSError):
+        except PyplayError, OSError:
             return error
         return RunnerError(f"{error.reason}; it was killed on the host while the module was running")
 

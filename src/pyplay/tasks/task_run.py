@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from contextlib import aclosing, suppress
 from functools import partial
 from time import time
-from typing import TYPE_CHECKING, Any, TypeAlias, final
+from typing import TYPE_CHECKING, Any, final
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.context import TaskContext
 
 
-Outcomes: TypeAlias = "AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]"
+type Outcomes = AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]
 """The variables and the outcome of each item of a loop, in the order of the items."""
 
 
@@ -142,7 +142,7 @@ class TaskRun:
             if task.no_log is not None:
                 private = without_blocking(flag, self.base, task.no_log, "no_log", private, side_effects=False)
             false_condition = without_blocking(first_false, self.base, task.when, "when", side_effects=False)
-        except (AuthorError, BlockingLookup):
+        except AuthorError, BlockingLookup:
             return None
         if false_condition is None:
             self._private = private

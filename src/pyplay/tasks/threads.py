@@ -10,11 +10,9 @@ import asyncio
 import contextvars
 import sys
 import threading
-import weakref
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
-from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.watch import rendering_at, too_slow
 
 if TYPE_CHECKING:
@@ -23,7 +21,6 @@ if TYPE_CHECKING:
 
     from pyplay.language.templating.watch import Rendering
 
-T = TypeVar("T")
 
 WAITING_THREADS = 32
 """The threads for renderings that read files, run programs or use the network."""
@@ -72,14 +69,13 @@ class RenderThreads:
     """Runs functions in threads. A template in one of them fails after computing for `limit` seconds (0: never)."""
 
     def __init__(self, limit: float) -> None:
-        provide_event_loops()
         self._limit = limit
         self._waiting = ThreadPoolExecutor(WAITING_THREADS, thread_name_prefix="render")
         self._computing = ThreadPoolExecutor(COMPUTING_THREADS, thread_name_prefix="compute")
         self._jobs: list[_Job] = []
         self._timer: asyncio.TimerHandle | None = None
 
-    async def run(self, function: Callable[..., T], args: tuple[Any, ...], *, computes: bool) -> T:
+    async def run[T](self, function: Callable[..., T], args: tuple[Any, ...], *, computes: bool) -> T:
         """Return `function(*args)`, run in a thread. Raises TemplateError at the time limit.
 
         When this is cancelled, the thread is stopped as soon as it is only computing.
@@ -108,45 +104,3 @@ class RenderThreads:
                 job.outcome.cancel()
             if job.outcome.done():
                 job.stop()
-
-
-class _Lease:
-    """A task's use of one of the `idle` loops. It is not closed afterwards, because a library may have kept it."""
-
-    def __init__(self, idle: list[asyncio.AbstractEventLoop]) -> None:
-        try:
-            self.loop = idle.pop()
-        except IndexError:
-            self.loop = asyncio.new_event_loop()
-        if self.loop.is_closed():
-            self.loop = asyncio.new_event_loop()
-        weakref.finalize(self, idle.append, self.loop)
-
-
-def provide_event_loops() -> None:
-    """From now on, the current event loop belongs to the running task instead of the thread.
-
-    Under ansible-core, a task has a main thread to itself, so `asyncio.get_event_loop()` creates a loop for its filters
-    and lookups. Python 3.14 creates none.
-    """
-    if sys.version_info >= (3, 14):
-        return
-    idle: list[asyncio.AbstractEventLoop] = []
-
-    class Policy(asyncio.DefaultEventLoopPolicy):
-        def get_event_loop(self) -> asyncio.AbstractEventLoop:
-            if (state := TASK_STATE.get()) is None:
-                return super().get_event_loop()
-            if state.get(Policy) is None:
-                lease = _Lease(idle)
-                state.setdefault(_Lease, []).append(lease)
-                state[Policy] = lease.loop
-            return state[Policy]
-
-        def set_event_loop(self, loop: asyncio.AbstractEventLoop | None) -> None:
-            if (state := TASK_STATE.get()) is None:
-                super().set_event_loop(loop)
-            else:
-                state[Policy] = loop
-
-    asyncio.set_event_loop_policy(Policy())  # pyright: ignore[reportDeprecated]  # only from 3.14 on

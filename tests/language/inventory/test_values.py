@@ -82,7 +82,7 @@ def test_values_are_what_literal_eval_gives_or_the_text(text: str) -> None:
         warnings.simplefilter("ignore")
         try:
             expected = ast.literal_eval(text)
-        except (ValueError, SyntaxError, MemoryError, RecursionError, TypeError):
+        except ValueError, SyntaxError, MemoryError, RecursionError, TypeError:
             expected = text
     if isinstance(expected, str | int | float | None):
         value = parse_value(text, HERE)

@@ -58,7 +58,7 @@ def test_a_call_does_what_was_planned_or_nothing(machine: Machine) -> None:
             assert machine.files() == files
             changes = [f"{each.change} {' '.join(each.id)}" for each in planned.resources if each.changes]
             assert len(changes) == len(case["expect"]), changes
-            assert all(map(fnmatchcase, changes, case["expect"])), changes
+            assert all(map(fnmatchcase, changes, case["expect"], strict=True)), changes
 
             done = await caller.run(name, args, planned)
             assert_as_planned(planned, done)

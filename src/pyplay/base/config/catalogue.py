@@ -9,6 +9,7 @@ plugins that read `ansible.constants`.
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.plugin_settings import (
@@ -23,7 +24,6 @@ from pyplay.base.config.settings import SETTINGS
 from pyplay.base.config.settings_load import LoadedSettings, read_settings
 from pyplay.base.config.third_party_settings import THIRD_PARTY_SETTINGS, read_third_party
 from pyplay.base.dataclass import dataclass
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.prefixes import short_name
 
 if TYPE_CHECKING:

@@ -15,6 +15,6 @@ def read_ini(path: str | None) -> configparser.ConfigParser | None:
     try:
         if path and inputs.is_file(path):
             parser.read_string(decode(inputs.read_bytes(path), path), path)
-    except (configparser.Error, PlaybookError, OSError):
+    except configparser.Error, PlaybookError, OSError:
         return None  # its errors were reported when the settings were read
     return parser

@@ -51,7 +51,7 @@ def _uv_tool_command(receipt: Path) -> list[str]:
     try:
         tool = tomllib.loads(receipt.read_text(errors="replace"))["tool"]
         own, *others = tool["requirements"]
-    except (OSError, ValueError, LookupError):
+    except OSError, ValueError, LookupError:
         return ["uv", "tool", "install", "CHECKOUT"]
     options = ["--editable"] * ("editable" in own) + ([f"--python={tool['python']}"] if "python" in tool else [])
     return ["uv", "tool", "install", *options, _uv_source(own), *(f"--with={_uv_source(each)}" for each in others)]

@@ -87,7 +87,7 @@ def source_line(origin: Origin) -> str | None:
             if origin.line > 1:
                 line = next(islice(file, origin.line - 2, None), None)
             file.detach()
-    except (OSError, MemoryError):
+    except OSError, MemoryError:
         return None
     if line is None or first.startswith("$ANSIBLE_VAULT"):  # the line number refers to the decrypted text
         return None

@@ -23,7 +23,7 @@ import sys
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from stat import S_ISCHR, S_ISDIR, S_ISFIFO, S_ISREG
-from typing import TYPE_CHECKING, Any, BinaryIO, TypeVar
+from typing import TYPE_CHECKING, Any, BinaryIO
 
 from pyplay.base.source import limits, read_log
 
@@ -34,7 +34,6 @@ if TYPE_CHECKING:
 
     StrPath = str | os.PathLike[str]
 
-T = TypeVar("T")
 Question = tuple[Any, ...]
 """The key under which a result is recorded: a label, then the values that the result depends on.
 
@@ -70,7 +69,7 @@ class InputView:
     seed = ""
     """A secret from which a plan's workers and its apply derive the same new passwords. Empty in a plain run."""
 
-    def query_path(self, function: Callable[[Any], T], path: StrPath) -> T:
+    def query_path[T](self, function: Callable[[Any], T], path: StrPath) -> T:
         """Return `function(path)`, where `function` inspects the file system, like `os.stat`. Raises OSError."""
         note_path(path, is_listed=function is os.listdir)
         return function(path)
@@ -88,7 +87,7 @@ class InputView:
         """Return the environment."""
         return os.environ
 
-    def answer(self, question: Question, ask: Callable[[], T], *, varies: bool) -> T:
+    def answer[T](self, question: Question, ask: Callable[[], T], *, varies: bool) -> T:
         """Return `ask()`, or the result recorded for `question`.
 
         If `varies` is true, each repetition of the question is recorded separately. Reading the clock is an example.
@@ -100,7 +99,7 @@ class InputView:
         """Return a context manager inside which results are neither recorded nor replayed."""
         return nullcontext()
 
-    def on_controller(self, function: Callable[..., T], *args: Any) -> T:
+    def on_controller[T](self, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`, called on the controller's machine. The function only reads, and can be pickled."""
         return function(*args)
 
@@ -110,7 +109,7 @@ class InputView:
         `topic` names a method of `executor.cluster.read_ahead.Readers`. `args` can be hashed and pickled.
         """
 
-    def create_on_controller(self, factory: Callable[..., T], *args: Any) -> T:
+    def create_on_controller[T](self, factory: Callable[..., T], *args: Any) -> T:
         """Return the object `factory(*args)`, which stays on the controller's machine. Use only its methods."""
         return factory(*args)
 
@@ -178,7 +177,7 @@ def note_path(path: StrPath, *, is_listed: bool = False) -> None:
         listener(os.path.join(absolute, "") if is_listed else absolute)
 
 
-def answer(question: Question, ask: Callable[[], T]) -> T:
+def answer[T](question: Question, ask: Callable[[], T]) -> T:
     """Return `ask()`, for results that can differ from call to call, such as the time.
 
     A plan records each call separately, and the apply gets the result of the corresponding call.
@@ -186,7 +185,7 @@ def answer(question: Question, ask: Callable[[], T]) -> T:
     return _view.answer(question, ask, varies=True)
 
 
-def constant(question: Question, ask: Callable[[], T]) -> T:
+def constant[T](question: Question, ask: Callable[[], T]) -> T:
     """Return `ask()`, for results that are the same for every host and task.
 
     A plan records the result once, and the apply gets the recorded result.
@@ -194,7 +193,7 @@ def constant(question: Question, ask: Callable[[], T]) -> T:
     return _view.answer(question, ask, varies=False)
 
 
-def on_controller(function: Callable[..., T], *args: Any) -> T:
+def on_controller[T](function: Callable[..., T], *args: Any) -> T:
     """Return `function(*args)`, also in a cluster's worker: see `InputView.on_controller`. Nothing is recorded."""
     return _view.on_controller(function, *args)
 
@@ -301,7 +300,7 @@ def access(path: str, mode: int) -> bool:
 def _mode(path: StrPath) -> int:
     try:
         return _view.query_path(os.stat, path).st_mode
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return 0
 
 

@@ -57,7 +57,7 @@ class JsonCache:
                     ):
                         continue
                     return unwrap_payload(json.load(stream))
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 continue
         return None
 

@@ -59,7 +59,7 @@ def _json_error(text: str, name: str, first_line: int) -> Diagnostic | None:
         problem = next((words for start, words in _JSON_PROBLEMS.items() if error.msg.startswith(start)), error.msg)
         position = min(error.pos, len(text.rstrip()))
         return Diagnostic("bad-yaml", f"invalid JSON: {problem}", _origin(text, position, name, first_line))
-    except (RecursionError, ValueError):  # too deep, or a number with too many digits
+    except RecursionError, ValueError:  # too deep, or a number with too many digits
         return None
     return None
 

@@ -34,7 +34,7 @@ def is_json(text: str) -> bool:
     """Whether `text` is valid JSON."""
     try:
         json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return True
 

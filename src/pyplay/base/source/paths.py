@@ -23,7 +23,7 @@ def change_stamp(path: str) -> object:
     """Return a value that equals an earlier one only if the file or directory at `path` has not changed since."""
     try:
         status = os.stat(path)  # noqa: PTH116  # pathlib is slow to import
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     if abs(time.time_ns() - status.st_ctime_ns) < _TIMESTAMP_RESOLUTION_NS:
         return object()  # another write could get the same time
@@ -54,7 +54,7 @@ def can_be_read(path: str | Path) -> bool:
     """Whether `path` is a regular file or a pipe, such as the shell's `<(…)`. Never raises OSError."""
     try:
         mode = os.stat(path).st_mode  # noqa: PTH116  # avoids importing pathlib
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     return stat.S_ISREG(mode) or stat.S_ISFIFO(mode)
 
@@ -72,7 +72,7 @@ def similar_file_hint(path: str) -> str:
     try:
         with os.scandir(directory or ".") as entries:
             names = sorted(entry.name for entry in entries if entry.is_file() and entry.name != name)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""
     stem = name.removesuffix(suffix(name))
     variants = (base + end for base in (name, stem) for end in (".yml", ".yaml", ".json", ".ini", ""))
@@ -90,7 +90,7 @@ def is_socket(path: str | Path) -> bool:
     """Whether `path` is a socket. Unlike Path.is_socket, never raises OSError."""
     try:
         return stat.S_ISSOCK(os.stat(path).st_mode)  # noqa: PTH116  # avoids importing pathlib
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

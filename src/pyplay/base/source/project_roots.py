@@ -51,7 +51,7 @@ def _origin_url(git: Path) -> str:
         if (git / "commondir").exists():
             git /= (git / "commondir").read_text().strip()
         section = (git / "config").read_text().partition('[remote "origin"]')[2].partition("\n[")[0]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""
     settings = (line.partition("=") for line in section.splitlines())
     return next((value.strip(' \t"') for name, _, value in settings if name.strip() == "url"), "")

@@ -8,12 +8,11 @@ calls `note`. Both do nothing unless a log is installed, as in a run with a ledg
 from __future__ import annotations
 
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-T = TypeVar("T")
 
 # The kinds of read. The ledger stores these words, and those of the sources below.
 VARIABLE = "variable"
@@ -58,7 +57,7 @@ class ReadLog:
     def __init__(self) -> None:
         self.parts: dict[Part, set[Read]] = {}
 
-    def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
+    def evaluate[T](self, part: Part, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`, and add what it reads to `part`, also if it raises."""
         return logged_in(self.parts.setdefault(part, set()), function, *args)
 
@@ -68,13 +67,13 @@ READS: ContextVar[set[Read] | None] = ContextVar("reads", default=None)
 """The reads of the part that is being evaluated, if they are logged."""
 
 
-def logged(part: Part, function: Callable[..., T], *args: Any) -> T:
+def logged[T](part: Part, function: Callable[..., T], *args: Any) -> T:
     """Return `function(*args)`, which evaluates `part`."""
     log = LOG.get()
     return function(*args) if log is None else log.evaluate(part, function, *args)
 
 
-def logged_in(reads: set[Read], function: Callable[..., T], *args: Any) -> T:
+def logged_in[T](reads: set[Read], function: Callable[..., T], *args: Any) -> T:
     """Return `function(*args)`, and add what it reads to `reads` instead of the current part."""
     token = READS.set(reads)
     try:
@@ -83,7 +82,7 @@ def logged_in(reads: set[Read], function: Callable[..., T], *args: Any) -> T:
         READS.reset(token)
 
 
-def unlogged(function: Callable[..., T], *args: Any) -> T:
+def unlogged[T](function: Callable[..., T], *args: Any) -> T:
     """Return `function(*args)`, which only words or masks a message. What it looks at decides nothing."""
     return logged_in(set(), function, *args)
 

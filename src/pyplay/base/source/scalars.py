@@ -9,7 +9,7 @@ from typing import Any
 
 import yaml
 
-_TABLE: dict[str, list[tuple[str, Any]]] = yaml.SafeLoader.yaml_implicit_resolvers
+_TABLE: dict[Any, list[tuple[str, Any]]] = yaml.SafeLoader.yaml_implicit_resolvers
 _PREFIX = "tag:yaml.org,2002:"
 TEXT_TAGS = frozenset({_PREFIX + "str", _PREFIX + "value"})
 MERGE_TAG = _PREFIX + "merge"

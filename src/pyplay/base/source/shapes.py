@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, TypeAlias, TypeGuard, cast
+from typing import Any, TypeGuard, cast
 
-JsonValue: TypeAlias = "bool | int | float | str | Sequence[JsonValue] | Mapping[str, JsonValue] | None"
-JsonObject: TypeAlias = Mapping[str, Any]
+type JsonValue = bool | int | float | str | Sequence[JsonValue] | Mapping[str, JsonValue] | None
+type JsonObject = Mapping[str, Any]
 """A JSON object whose keys the reader knows, such as a stored record or a command's `--json` output."""
-Variables: TypeAlias = Mapping[str, Any]
+type Variables = Mapping[str, Any]
 """Variables or facts by name. A value is whatever YAML, a template or a plugin can produce."""
-ModuleOptions: TypeAlias = Mapping[str, Any]
+type ModuleOptions = Mapping[str, Any]
 """The options that a task gives to its module or action."""
-Result: TypeAlias = dict[str, Any]
+type Result = dict[str, Any]
 """What a module or action returns, and `register` stores."""
-ResultView: TypeAlias = Mapping[str, Any]
+type ResultView = Mapping[str, Any]
 """A `Result` that is only read."""
 
 

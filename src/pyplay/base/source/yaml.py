@@ -210,7 +210,7 @@ class _Builder:
         """Return the origin of the next event, or just the file if the parser cannot continue."""
         try:
             return self._origin(self.next())
-        except (yaml.YAMLError, RecursionError):
+        except yaml.YAMLError, RecursionError:
             return Origin(self.name)
 
     def _documents(self) -> list[Any]:

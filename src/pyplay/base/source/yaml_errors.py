@@ -440,8 +440,8 @@ def _brackets(text: str) -> Iterator[tuple[str, int, int]]:
         yaml.FlowMappingEndToken: "}",
     }
     for token in yaml.scan(text):
-        if bracket := kinds.get(type(token)):
-            yield bracket, token.start_mark.line, token.start_mark.column
+        if (bracket := kinds.get(type(token))) and (mark := token.start_mark):
+            yield bracket, mark.line, mark.column
 
 
 def _innermost_open_bracket(place: _ErrorContext) -> tuple[str, int, int] | None:

@@ -145,7 +145,7 @@ def _try_compose(lines: Sequence[str]) -> Any:
     """Parse `lines` into a YAML node. Return "" if they are empty, and None if they are invalid."""
     try:
         return yaml.compose("\n".join(lines), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or ""
-    except (yaml.YAMLError, RecursionError):
+    except yaml.YAMLError, RecursionError:
         return None
 
 

@@ -101,7 +101,7 @@ def function_entry(name: str, kind: str, function: Callable[..., Any]) -> DocEnt
 def _usage(name: str, kind: str, function: Callable[..., Any]) -> str:
     try:
         all_parameters = list(inspect.signature(function).parameters.values())
-    except (TypeError, ValueError):  # a function written in C has no signature
+    except TypeError, ValueError:  # a function written in C has no signature
         all_parameters = []
     shown = [_parameter(parameter) for parameter in all_parameters[(2 if kind == "lookup" else 1) :]]
     arguments = ", ".join(word for word in shown if word)
@@ -155,7 +155,7 @@ def builtin_example(name: str) -> str:
 def _docstring(path: Path) -> str:
     try:
         return ast.get_docstring(ast.parse(path.read_bytes())) or ""
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return ""
 
 

@@ -150,7 +150,7 @@ def _string_assignments(path: Path, class_name: str = "") -> dict[str, str]:
     """Return the string constants that a Python file assigns at its top level, or in the class `class_name`."""
     try:
         body: list[ast.stmt] = ast.parse(path.read_bytes()).body
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return {}
     if class_name:
         body = [

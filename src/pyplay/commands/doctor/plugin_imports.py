@@ -73,7 +73,7 @@ def _imports(path: Path) -> list[Import]:
     try:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(source_of(path), path.name)
-    except (SyntaxError, ValueError):  # a module in another language
+    except SyntaxError, ValueError:  # a module in another language
         return []
     imports: list[Import] = []
     constants: set[str] = set()  # the file's names for that module

@@ -132,7 +132,7 @@ def _with_present_settings(caller: Caller, checkout: Path) -> Caller:
     """Return `caller` with the settings from before the update, which say where to report that it has broken them."""
     try:
         return replace(caller, settings=_settings_in(checkout))
-    except (OSError, AuthorError):
+    except OSError, AuthorError:
         return caller
 
 

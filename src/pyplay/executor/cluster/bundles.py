@@ -15,7 +15,7 @@ from contextvars import ContextVar
 from dataclasses import field
 from functools import partial
 from types import BuiltinFunctionType, FunctionType
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source import inputs
@@ -25,7 +25,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping
     from contextlib import AbstractContextManager
 
-T = TypeVar("T")
 Question = tuple[Any, ...]
 
 PIECE_BYTES = 1 << 18
@@ -47,7 +46,7 @@ class Bundle:
         """Return a digest of the outcomes."""
         return hashlib.sha256(b"".join(self.replies.values())).digest()
 
-    def note(self, function: Callable[..., T], *args: Any) -> T:
+    def note[T](self, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`, and add the reply. What the function reads stays out of the bundle."""
         question, token = hashable((function, *args)), _OPEN.set(None)
         try:
@@ -101,7 +100,7 @@ class NotingView(inputs.InputView):
         self._own, self._is_installed = own, is_installed
         self.is_live, self.is_remote, self.began, self.seed = own.is_live, own.is_remote, own.began, own.seed
 
-    def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
+    def query_path[T](self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
         """See `InputView`."""
         if (bundle := _OPEN.get()) and not self._is_installed(plain(path)):
             return bundle.note(query_path, function, plain(path))
@@ -113,7 +112,7 @@ class NotingView(inputs.InputView):
             bundle.note(digest_of, plain(path))
         return self._own.content(path)
 
-    def on_controller(self, function: Callable[..., T], *args: Any) -> T:
+    def on_controller[T](self, function: Callable[..., T], *args: Any) -> T:
         """See `InputView`."""
         return bundle.note(function, *args) if (bundle := _OPEN.get()) else function(*args)
 
@@ -131,7 +130,7 @@ class NotingView(inputs.InputView):
         """See `InputView`."""
         return self._own.environ()
 
-    def answer(self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
+    def answer[T](self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
         """See `InputView`."""
         return self._own.answer(question, ask, varies=varies)
 
@@ -216,7 +215,7 @@ def announced(*_: Any) -> None:
     """Stand for a call of `InputView.read_ahead`."""
 
 
-def query_path(function: Callable[[Any], T], path: str) -> T:
+def query_path[T](function: Callable[[Any], T], path: str) -> T:
     """See `InputView`."""
     return inputs.view().query_path(function, path)
 

@@ -12,7 +12,7 @@ from collections import deque
 from contextlib import contextmanager, nullcontext, suppress
 from contextvars import ContextVar
 from itertools import dropwhile
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import pyplay
 from pyplay.base.blocking import BlockingLookup, is_repeatable, require_thread
@@ -37,7 +37,6 @@ if TYPE_CHECKING:
     from pyplay.executor.cluster.calls import Peer
     from pyplay.executor.cluster.store import ContentStore
 
-T = TypeVar("T")
 
 _FRESH_SECONDS = 1.0  # a task may wait for a file with `until`
 _SECONDS_PER_REPLY = 0.002  # a large bundle stays fresh for longer, or renewing it would take all the time
@@ -144,7 +143,7 @@ class ControllerView(inputs.InputView):
         self._cache.update({(circumstances, question): cached for question in bundle.replies})
         return cached
 
-    def on_controller(self, function: Callable[..., T], *args: Any) -> T:
+    def on_controller[T](self, function: Callable[..., T], *args: Any) -> T:
         """See `InputView`."""
         question = hashable((function, *args))
         return outcome_of(self._cached(question).bundle.replies[question])
@@ -154,13 +153,13 @@ class ControllerView(inputs.InputView):
         if not (topic == "code" and is_installed(args[0])):
             self.on_controller(announced, topic, *plain(args))
 
-    def create_on_controller(self, factory: Callable[..., T], *args: Any) -> T:
+    def create_on_controller[T](self, factory: Callable[..., T], *args: Any) -> T:
         """See `InputView`. The methods that `factory.UNAWAITED` names return at once: see `Pipelined`."""
         self.forget()
         remote = self._peer.root.create(self.circumstances(), factory, *args)
         return cast("T", Pipelined(self._peer, remote, getattr(factory, "UNAWAITED", ())))
 
-    def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
+    def query_path[T](self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
         """See `InputView`."""
         name = plain(path)
         if is_installed(name):
@@ -217,7 +216,7 @@ class ControllerView(inputs.InputView):
         """See `InputView`."""
         return RunEnvironment()
 
-    def answer(self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
+    def answer[T](self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
         """See `InputView`."""
         return self._own.answer(question, ask, varies=varies)
 

@@ -6,9 +6,9 @@ The other lookups read only through `base.source.inputs`, so they run in the wor
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
 from pyplay.executor.cluster.calls import Shared

@@ -14,11 +14,11 @@ import threading
 import time
 from base64 import b64decode, b64encode
 from contextlib import contextmanager, suppress
+from queue import SimpleQueue
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from kombu.messaging import Consumer
 
-from pyplay.base.inbox import Inbox
 from pyplay.executor.cluster.cipher import Cipher
 from pyplay.executor.cluster.responses import BATCH_BYTES, Deferred
 from pyplay.executor.cluster.server import SERVER_ERRORS, abandon, connect
@@ -60,7 +60,7 @@ class Requests:
     def __init__(self, server: Server, node: Node, name: str) -> None:
         self._server, self._app, self._name = server, server.celery(), name
         self._tasks, self._results = server.queue(node.queue), results_queue(server, name)
-        self._events = Inbox[bytes | str | dict[str, Any]]()  # messages, titles of rounds, and results
+        self._events = SimpleQueue[bytes | str | dict[str, Any]]()  # messages, titles of rounds, and results
         self._cipher, self._frames, self._unsent = Cipher(), FrameReader(), bytearray()
         self._unanswered: dict[int, _Sent] = {}  # by number
         self._early: dict[int, str | None] = {}  # results that have overtaken another; None if the session has ended
@@ -165,7 +165,7 @@ class Requests:
         deadline = time.monotonic() + seconds
         with suppress(queue.Empty):
             while True:
-                event = self._events.get(timeout=deadline - time.monotonic())
+                event = self._events.get(timeout=max(0, deadline - time.monotonic()))
                 if isinstance(event, str):
                     self._title, self._has_round = event, True
                     event = self._events.get()  # its message

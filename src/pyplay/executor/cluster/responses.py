@@ -11,10 +11,10 @@ import queue
 import threading
 import time
 from contextlib import suppress
+from queue import SimpleQueue
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.base.inbox import Inbox
 from pyplay.executor.cluster.cipher import Cipher
 from pyplay.executor.frames import FrameReader, frame
 
@@ -56,7 +56,7 @@ class Responses:
     def __init__(self, pipe: Connection, lease: float, hold: float, clock: Callable[[], float] | None = None) -> None:
         self._pipe, self._lease, self._hold = pipe, lease, hold
         self._clock = clock or (lambda: time.clock_gettime(_CLOCK))
-        self._events = Inbox[bytes | Request | str]()  # messages, tasks, and reasons to end
+        self._events = SimpleQueue[bytes | Request | str]()  # messages, tasks, and reasons to end
         self._cipher, self._frames, self._unsent = Cipher(), FrameReader(), bytearray()
         self._early: dict[int, Request] = {}  # tasks that have overtaken another
         self._taken = self._answered = 0
@@ -104,7 +104,7 @@ class Responses:
             while request := self._pipe.recv():
                 self._events.put(request)
             self._events.put("the session was closed")
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self._events.put(NODE_IS_GONE)
 
     def _answer_all(self, on_message: Callable[[bytes], object]) -> str:
@@ -133,7 +133,7 @@ class Responses:
         """Wait for an event, and take all that have come. Return the reason to end, if there is one."""
         seconds = self._hold_until - self._clock() if self._taken > self._answered else self._hold
         with suppress(queue.Empty):
-            event = self._events.get(timeout=seconds)
+            event = self._events.get(timeout=max(0, seconds))
             while True:
                 if isinstance(event, bytes):
                     self._unsent += event

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import suppress
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.base.fork_safety import cached_property
 from pyplay.executor.cluster.calls import Shared
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, only_from_controller
 from pyplay.transport.connection.kinds import LOCAL_KINDS, SSH_KINDS

@@ -5,7 +5,7 @@ from __future__ import annotations
 import platform as machine
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Diagnostic, Origin
@@ -28,7 +28,6 @@ if TYPE_CHECKING:
     from pyplay.base.source.yaml import OnWarning
     from pyplay.galaxy.names import Requirement
 
-_T = TypeVar("_T")
 KEY, ALL = "providers", "all"
 _KEYS = ("address", "versions", "newest", "platforms", "source", "unverified", "clients", "lock_file")
 _REGISTRIES = {"terraform": DEFAULT_HOST, "opentofu": OPENTOFU_HOST}
@@ -101,7 +100,7 @@ def read_all(
         return [], _from_lock_file(path, _parse_platforms(list(platforms) or None), ProviderLocation())
     errors: list[Diagnostic] = []
 
-    def read(reader: Callable[[Path, OnWarning | None], list[_T]]) -> list[_T]:
+    def read[T](reader: Callable[[Path, OnWarning | None], list[T]]) -> list[T]:
         try:
             return reader(path, on_warning)
         except ContentError as error:

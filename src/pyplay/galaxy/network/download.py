@@ -143,7 +143,7 @@ class Download:
         try:
             data = json.loads(self._resume_file.read_bytes())
             return str(data["validator"]) if data["url"] == self._url else ""
-        except (OSError, ValueError, KeyError, TypeError, RecursionError):
+        except OSError, ValueError, KeyError, TypeError, RecursionError:
             return ""
 
     def _too_large_error(self) -> ContentError:
@@ -211,6 +211,6 @@ def _validator_of(headers: Mapping[str, str]) -> str:
     changed = headers.get("Last-Modified", "")
     try:
         age = parsedate_to_datetime(headers.get("Date", "")) - parsedate_to_datetime(changed)
-    except (ValueError, TypeError, OverflowError):
+    except ValueError, TypeError, OverflowError:
         return ""
     return changed if age.total_seconds() >= 60 and changed.isprintable() else ""

@@ -14,7 +14,7 @@ import ssl
 import time
 from contextlib import closing
 from email.utils import parsedate_to_datetime
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError, NotFoundError
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
 
     from urllib3 import BaseHTTPResponse
 
-_T = TypeVar("_T")
 ATTEMPTS, RATE_LIMITED_ATTEMPTS = 5, 8  # without Retry-After, the waits add up to 15 s and 127 s
 LONGEST_WAIT = 120.0
 _SECONDARY_LIMIT_WAIT = 60.0  # GitHub asks for a minute or more, and for longer waits if the limit persists
@@ -49,7 +48,7 @@ class RetryPolicy:
     sleep: Callable[[float], None] = time.sleep
     now: Callable[[], float] = time.time
 
-    def run(self, url: str, request: Callable[[], _T], bytes_done: Callable[[], int] = lambda: 0) -> _T:
+    def run[T](self, url: str, request: Callable[[], T], bytes_done: Callable[[], int] = lambda: 0) -> T:
         """Return the result of `request()`, retrying after transient errors. Raises ContentError if the retries fail.
 
         `bytes_done` returns how much has been downloaded so far. Progress of 64 KiB or more resets the count of
@@ -96,7 +95,7 @@ class RetryPolicy:
             return float(text[:12])
         try:
             return max(0.0, parsedate_to_datetime(text).timestamp() - self.now())
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             return None
 
 

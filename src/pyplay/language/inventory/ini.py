@@ -38,8 +38,8 @@ The regex's first alternative covers lines without white space. It exists only b
 _SECTION_KINDS = ("hosts", "vars", "children")
 # A no-break space separates words before `key=`. Elsewhere inside a word it is text, as it is for ansible-core.
 _INNER_SPACE = rf"(?<=\S)[{NO_BREAK_SPACES}]++(?![\s\#]|\Z|\w+=)"
-_WORD = re.compile(  # an atomic group, since Python before 3.11.5 gets `++` wrong around a look-ahead
-    rf"""\s*+(?:((?>(?:[^\s"'\\\#]++|"(?:[^"\\]|\\.)*+"|'[^']*+'|\\.|{_INNER_SPACE})+))|(\#)|(\S))""", re.DOTALL
+_WORD = re.compile(
+    rf"""\s*+(?:((?:[^\s"'\\\#]++|"(?:[^"\\]|\\.)*+"|'[^']*+'|\\.|{_INNER_SPACE})++)|(\#)|(\S))""", re.DOTALL
 )
 _QUOTING = re.compile(r"""["'\\\#]""")
 _QUOTED = re.compile(r""""((?:[^"\\]|\\.)*+)"|'([^']*+)'|\\(.)""", re.DOTALL)
@@ -333,7 +333,7 @@ def _literal(text: str) -> Any:
         warnings.simplefilter("ignore")
         try:
             return ast.literal_eval(text)
-        except (ValueError, SyntaxError, TypeError, MemoryError, RecursionError):
+        except ValueError, SyntaxError, TypeError, MemoryError, RecursionError:
             return _NOT_LITERAL
 
 

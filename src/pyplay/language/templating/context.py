@@ -7,6 +7,7 @@ defines.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, cast
 
 import jinja2
@@ -14,7 +15,6 @@ from jinja2.nodes import EvalContext
 from jinja2.runtime import Context
 from jinja2.utils import missing
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.reads import check_user_written
 from pyplay.language.templating.scope import MISSING, Stage, StagedScope, unwrapped
 

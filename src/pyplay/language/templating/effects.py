@@ -7,7 +7,7 @@ may read anything. Plans, prunes, the graph, look-ahead and the cluster all ask 
 from __future__ import annotations
 
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from jinja2 import defaults
 
@@ -18,8 +18,6 @@ from pyplay.language.templating.tests.registry import TESTS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
-
-    Function = TypeVar("Function", bound=Callable[..., Any])
 
 
 class Reads(Enum):
@@ -94,7 +92,9 @@ _BUILT_IN: dict[str, tuple[Mapping[str, Any], ...]] = {
 }
 
 
-def effects(reads: Reads = Reads.NOTHING, **flags: bool) -> Callable[[Function], Function]:
+def effects[Function: Callable[..., Any]](
+    reads: Reads = Reads.NOTHING, **flags: bool
+) -> Callable[[Function], Function]:
     """Return a decorator that declares a function's `Effects`."""
 
     def declare(function: Function) -> Function:
@@ -104,7 +104,7 @@ def effects(reads: Reads = Reads.NOTHING, **flags: bool) -> Callable[[Function],
     return declare
 
 
-def pure(function: Function) -> Function:
+def pure[Function: Callable[..., Any]](function: Function) -> Function:
     """Declare that the result of `function` depends only on its arguments."""
     setattr(function, _ATTRIBUTE, PURE)
     return function

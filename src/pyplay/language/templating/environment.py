@@ -148,7 +148,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         """Return `obj[argument]`. As in Jinja, if there is no such key, the attribute of that name is tried."""
         try:
             return obj[argument]
-        except (AttributeError, TypeError, LookupError):
+        except AttributeError, TypeError, LookupError:
             if isinstance(argument, str) and is_hidden(obj, argument):
                 return self.undefined(obj=obj, name=argument)
             return super().getitem(obj, argument)
@@ -172,7 +172,7 @@ class JinjaEnvironment(SandboxedEnvironment):
     def _item(self, obj: Any, key: str) -> Any:
         try:
             return obj[key]
-        except (AttributeError, TypeError, LookupError):
+        except AttributeError, TypeError, LookupError:
             return self.undefined(obj=obj, name=key)
 
     def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:

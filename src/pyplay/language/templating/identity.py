@@ -12,11 +12,9 @@ from __future__ import annotations
 
 import datetime as dt
 from contextvars import ContextVar
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from pyplay.language.templating.lazy import LazyList, LazyMap
-
-T = TypeVar("T")
 
 
 class Identities:
@@ -31,7 +29,7 @@ class Identities:
             return value
         return self._sources.get(id(value), (None, None))[1]
 
-    def record(self, container: T, source: object) -> T:
+    def record[T](self, container: T, source: object) -> T:
         """Give `container` the identity of `source`, or a new one if that has none. Return `container`."""
         identity = self.of(source)
         self._sources[id(container)] = container, container if identity is None else identity
@@ -42,7 +40,7 @@ IDENTITIES: ContextVar[Identities | None] = ContextVar("identities", default=Non
 """The identities of the current rendering. It is None unless the template may write YAML."""
 
 
-def identified(result: T) -> T:
+def identified[T](result: T) -> T:
     """Give the result of a filter an identity, if it is a container that has none. Return it."""
     identities = IDENTITIES.get()
     return result if identities is None or type(result) not in (dict, list) else identities.record(result, result)

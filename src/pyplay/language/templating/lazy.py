@@ -98,7 +98,7 @@ class LazyMap(dict[Any, Any]):
     def __or__(self, other: Any) -> dict[Any, Any]:
         return dict(self._render_all()) | other
 
-    def __ror__(self, other: Any) -> dict[Any, Any]:
+    def __ror__(self, other: Any) -> Any:
         return other | dict(self._render_all())
 
     def __eq__(self, other: object) -> bool:

@@ -49,6 +49,6 @@ def parse_literal(text: str, *, json: bool = True) -> Any:
         tree = ast.parse(text, _FILE, mode="eval")
         value = ast.literal_eval(_Data(_JSON_CONSTANTS if json else {}).visit(tree))
         check_bounds(value)  # the text may come from a host
-    except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError, FilterError):
+    except ValueError, TypeError, SyntaxError, MemoryError, RecursionError, FilterError:
         return text
     return value

@@ -90,7 +90,7 @@ def run_lookup(
 
     try:
         results = read_hook.read(Call("lookup", name, effects, (terms, options)), ask, templar.environment.reader)
-    except (PyplayError, jinja2.UndefinedError, LookupFailed):
+    except PyplayError, jinja2.UndefinedError, LookupFailed:
         raise
     except Exception as error:  # plugin code may raise anything
         raise LookupFailed(f"lookup '{name}': {str(error) or type(error).__name__}") from error

@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    Function = TypeVar("Function", bound=Callable[..., Any])
 
 LAZY = "pyplay_lazy"
 """The attribute that marks a filter or test as accepting undefined arguments."""
 
 
-def lazy(function: Function) -> Function:
+def lazy[Function: Callable[..., Any]](function: Function) -> Function:
     """Mark a filter, test or lookup as accepting undefined arguments, as `mandatory` and `ternary` do.
 
     A marked filter or test receives its arguments unconverted. They may be undefined, and lists and dicts render their

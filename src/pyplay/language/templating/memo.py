@@ -115,7 +115,7 @@ class Memo:
     def _keep(self, template: str, inputs: Inputs, value: Any, secret_count: int, rendering: object) -> None:
         try:
             entry = _Entry(inputs.variables, _copy(value, {}), secret_count, inputs.reads_other_hosts, rendering)
-        except (TypeError, RecursionError):
+        except TypeError, RecursionError:
             return
         if len(self._entries) >= _MAX_ENTRIES:
             self._entries.clear()

@@ -58,7 +58,7 @@ def describe_operands(templar: Templar, condition: str, *, show_values: bool) ->
             )
         except UndefinedError:
             description = "undefined"
-        except (AuthorError, BlockingLookup):
+        except AuthorError, BlockingLookup:
             continue
         lines.append(f"{operand} is {description}")
     del templar.notices[notices:]  # the condition may never have reached the operand that caused them

@@ -13,10 +13,10 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+from functools import cached_property
 from itertools import groupby, islice
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.secrecy import exact, forms, hidden, index, short
 from pyplay.language.templating.secrecy.public_names import PublicNames

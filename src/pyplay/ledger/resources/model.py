@@ -11,7 +11,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 
@@ -26,7 +26,7 @@ The file's path is the first item of the resource's `writes`.
 DIGESTS = frozenset({"content", FILE_CONTENT, "password"})
 """The attributes that hold SHA-1 digests. They are never shown, since a short secret can be guessed from one."""
 
-Attributes: TypeAlias = Mapping[str, Any]
+type Attributes = Mapping[str, Any]
 """The state of a resource, such as its `mode` and `owner`. None stands for a resource that does not exist."""
 
 

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from bisect import bisect_left, insort
 from operator import itemgetter
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-T = TypeVar("T")
 _path = itemgetter(0)
 
 
-class PathIndex(Generic[T]):
+class PathIndex[T]:
     """Holds `pairs` of a path and a value, sorted by path."""
 
     def __init__(self, pairs: Iterable[tuple[str, T]]) -> None:

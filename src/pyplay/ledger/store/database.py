@@ -6,7 +6,7 @@ import os
 import time
 from abc import ABC, abstractmethod
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.ledger.errors import ConflictError, DroppedError, LedgerError
@@ -15,7 +15,6 @@ from pyplay.ledger.store.schema import prepare
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
 
-T = TypeVar("T")
 PATIENCE = 30.0
 """The seconds for which a connection that the server has ended is tried again, as during a restart or a failover."""
 FULL_DISK = "the ledger's disk is full; free some space, and run the command again"
@@ -125,7 +124,7 @@ class Database(ABC):
                 self._is_busy = was_busy
             connection.commit()
 
-    def repeating(self, work: Callable[[], T]) -> T:
+    def repeating[T](self, work: Callable[[], T]) -> T:
         """Call `work`, and call it again on a new connection if this one drops. Within a transaction, call it once."""
         with self._mutex:
             if self._is_busy:

@@ -109,7 +109,7 @@ class WatchedConnection(psycopg.Connection[Any]):
         try:
             with closing(self.to(options)) as second:
                 return second.execute(_IS_WORKING, parameters).fetchone()[0]
-        except (StalledError, psycopg.errors.ConnectionTimeout):
+        except StalledError, psycopg.errors.ConnectionTimeout:
             return False
         except psycopg.Error:  # for example, it allows no further connection
             return psycopg.pq.PGconn.ping(make_conninfo(**options).encode()) != psycopg.pq.Ping.NO_RESPONSE

@@ -13,11 +13,11 @@ whose file looks right, but which follows a command, is in the forecast and not 
 from __future__ import annotations
 
 import posixpath
+from functools import cached_property
 from itertools import count, islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 

@@ -88,7 +88,7 @@ def agrees(planned: object, actual: object) -> bool:
         return not differences(planned, actual)
     if is_list(planned) and is_list(actual):
         if len(planned) == len(actual):
-            return all(map(agrees, planned, actual))
+            return all(map(agrees, planned, actual, strict=True))
         omitted = len(planned) - len(actual)  # only an unknown element can have turned out to be `omit`
         return 0 < omitted <= sum(isinstance(element, Pending) for element in planned)
     return planned == actual

@@ -9,12 +9,13 @@ the same diff and arguments. Removals are never folded. The input and the output
 from __future__ import annotations
 
 import json
-import posixpath
 import re
 from collections import defaultdict
+from functools import reduce
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.shortening import common_start
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.plan.render.access_lines import controls_access
 
@@ -117,7 +118,7 @@ def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> 
 
 
 def _common_name(resources: Sequence[JsonObject]) -> str:
-    prefix = posixpath.commonprefix([resource["id"] for resource in resources])
+    prefix = reduce(common_start, (resource["id"] for resource in resources))
     directory = prefix[: prefix.rfind("/") + 1]
     return f"{directory}… ({len(resources):,} similar; -v lists them)"
 

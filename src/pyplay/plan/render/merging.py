@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.plan.render.lines import INDENT, Kind, Line
 from pyplay.report.unified import line_changes
@@ -29,7 +29,7 @@ MAX_SPELLED_OUT = 5
 _FEW_LINES = 4  # variants may differ in so many lines, or in half of them
 _MAX_COMPARED = 8  # a variant is compared with this many of the most common ones
 
-Row: TypeAlias = dict[Line, list[str]]
+type Row = dict[Line, list[str]]
 """The lines at one position of a paragraph, each with its hosts. A host has at most one of them."""
 
 
@@ -192,7 +192,7 @@ def _without_own_names(texts: Sequence[HostLines], threshold: int) -> list[HostL
         return new if after[new] > max(before[old], threshold) else old
 
     return [
-        HostLines(old.hosts, list(map(more_common, old.lines, new.lines)))
+        HostLines(old.hosts, list(map(more_common, old.lines, new.lines, strict=False)))
         for old, new in zip(texts, general, strict=True)
     ]
 

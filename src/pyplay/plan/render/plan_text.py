@@ -187,7 +187,7 @@ def _role_table(document: JsonObject) -> list[str]:
     role_width, *count_widths = (max(map(len, column)) for column in zip(*rows, strict=True))
     lines: list[str] = []
     for role, *numbers in rows:
-        cells = [role.ljust(role_width), *map(str.rjust, numbers, count_widths)]
+        cells = [role.ljust(role_width), *map(str.rjust, numbers, count_widths, strict=True)]
         lines.append("  ".join(cells))
     return ["", *lines, ""]
 

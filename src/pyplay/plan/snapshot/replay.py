@@ -256,7 +256,7 @@ def _fingerprint(path: str) -> _Fingerprint:
     try:
         link = os.lstat(path)
         stat_result = os.stat(path) if os.path.exists(path) else link
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return _Fingerprint()
     return _Fingerprint(max(link.st_ctime_ns, stat_result.st_ctime_ns), stat_result.st_ino, stat_result.st_size)
 

@@ -24,7 +24,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import cache
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from jinja2 import UndefinedError
 
@@ -61,7 +61,6 @@ _ACCESS_SETTINGS = (
     "connection_password_file", "become_password_file", "become_ask_pass",
 )  # fmt: skip
 """The name prefixes of the settings for output and for access to hosts and vaults."""
-T = TypeVar("T")
 
 
 @cache
@@ -158,7 +157,7 @@ class SnapshotView(inputs.InputView, ABC):
         text = str.__str__(os.fsdecode(path))
         return text if not text or text[0] == "/" else os.path.join(self._directory, text)
 
-    def query_path(self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
+    def query_path[T](self, function: Callable[[Any], T], path: inputs.StrPath) -> T:
         """Return the recorded result of a call such as `os.stat(path)`. The function's name is the record's kind."""
         return self._recall(function.__name__, self._absolute(path), function)
 
@@ -176,14 +175,14 @@ class SnapshotView(inputs.InputView, ABC):
         """Return the environment, whose variables are recorded or replayed as they are read."""
         return Environment(self._variable)
 
-    def answer(self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
+    def answer[T](self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
         """Return the recorded result of the read `question`, or call `ask`. If that raises, nothing is recorded."""
         replay_key = CURRENT.get() or self._replay_key
         if replay_key is LIVE or (varies and replay_key is NESTED):
             return ask()
         try:
             key = replay_key.next_key(question) if varies else key_of(question)
-        except (UndefinedError, ValueError):  # a plugin's argument that holds an undefined value, or a cycle
+        except UndefinedError, ValueError:  # a plugin's argument that holds an undefined value, or a cycle
             return ask()
         if key not in self.records:
             # A `ReplayOnly` only tries a template out, so it must not run a new lookup. But it does call a filter with

@@ -89,7 +89,7 @@ def _globs(pattern: str, node: Node, kind: str) -> list[str]:
             node[kind].note(f"in Argo CD, the stars of {pattern} also match /; write **/ where that is needed")
         return ["*".join((first, *rest))]
     stars = (["*/**"] if text.startswith("/") else ["*", "*/**/*"] for text in rest)
-    return [first + "".join(map(str.__add__, choice, rest)) for choice in product(*stars)]
+    return [first + "".join(map(str.__add__, choice, rest, strict=True)) for choice in product(*stars)]
 
 
 def _clusters(node: Node) -> dict[str, Any]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import field
 from datetime import UTC, datetime, time, timedelta, tzinfo
 from enum import StrEnum
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.fork_safety import cached_property
 from pyplay.playset.definition.selector import Selector
 
 if TYPE_CHECKING:

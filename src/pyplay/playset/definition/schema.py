@@ -25,7 +25,7 @@ def _is_literal(value: Any) -> bool:
 def _is_regex(value: Any) -> bool:
     try:
         return _is_literal(value) and bool(re.compile(value))
-    except (re.error, OverflowError, RecursionError):
+    except re.error, OverflowError, RecursionError:
         return False
 
 

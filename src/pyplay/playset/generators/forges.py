@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
 
     from pyplay.playset.endpoints import Endpoint
 
-_T = TypeVar("_T")
 _MAX_PAGES, _MAX_LISTING_ATTEMPTS = 1000, 4
 
 
@@ -113,7 +112,7 @@ class Forge:
         routes = (form.format(path=self._escape(path.strip("/")), ref=quote(commit)) for form in self._dialect.paths)
         return any(self._get_or_none(self._route(repository) + route) for route in routes)
 
-    def field(self, item: Any, name: str, kind: type[_T], default: _T | None = None) -> _T:
+    def field[T](self, item: Any, name: str, kind: type[T], default: T | None = None) -> T:
         """Return a field of `item`, which is part of a response, after checking that the field has the type `kind`.
 
         `name` is the dotted name that GitHub uses. It is translated for other forges.

@@ -6,10 +6,10 @@ import json
 import os
 import re
 import tempfile
+from functools import cached_property
 from typing import IO, TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.templating.syntax import has_template
 from pyplay.plan.render.plan_text import PlanText

@@ -13,10 +13,10 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import field
 from functools import partial
+from queue import SimpleQueue
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.inbox import Inbox
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.schedule import busy_hosts, schedule
 from pyplay.playset.rollout.state import Job
@@ -79,7 +79,7 @@ class Controller:
     ) -> None:
         self.managed, self.stopping = managed, False
         self._jobs, self._emit, self._only, self._clock = jobs, emit, only, clock
-        self._inbox: Inbox[Callable[[], object]] = Inbox()
+        self._inbox: SimpleQueue[Callable[[], object]] = SimpleQueue()
 
     def call_soon(self, function: Callable[[], object]) -> None:
         """Schedule `function` on the loop. Safe in other threads and in signal handlers."""
@@ -166,7 +166,7 @@ class Controller:
         until = min([(self._clock() // 60 + 1) * 60, *wake_times])
         while True:
             with suppress(queue.Empty):
-                self._inbox.get(timeout=min(_POLL_SECONDS, until - self._clock()))()
+                self._inbox.get(timeout=max(0, min(_POLL_SECONDS, until - self._clock())))()
                 # Record all finished jobs first, because a failure may stop other jobs from starting.
                 while not self._inbox.empty():
                     self._inbox.get()()

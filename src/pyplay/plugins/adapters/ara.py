@@ -29,7 +29,7 @@ def access_of(play_uuid: str) -> AraAccess | None:
     """Return how the ARA client of this process connects, or None if it has no such client."""
     try:
         client: Any = sys.modules[_UTILS].active_client()
-    except (KeyError, TypeError):  # ARA is not loaded, or has made no client
+    except KeyError, TypeError:  # ARA is not loaded, or has made no client
         return None
     if client is None:
         return None

@@ -16,14 +16,13 @@ from __future__ import annotations
 
 import os
 from contextlib import contextmanager
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError
 from pyplay.base.diagnostics.libraries import ABSENT, library_command
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.combining import combine_layers
 from pyplay.base.source.json_cache import JsonCache

@@ -15,12 +15,12 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterator, Mapping
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.fork_safety import ForkSafeLock, cached_property
+from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections

@@ -7,11 +7,12 @@ Source: the Ansible documentation, "Vars plugins"; the order was observed with a
 
 from __future__ import annotations
 
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.base.fork_safety import ForkSafeLock, cached_property
+from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.prefixes import short_name

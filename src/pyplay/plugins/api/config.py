@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import os
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.ini import read_ini
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleUndefinedConfigEntry
 from pyplay.plugins.api.plugin_options import PluginOptions

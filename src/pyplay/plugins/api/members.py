@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import uuid
 from enum import Enum
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.combining import add_vars
 from pyplay.language.inventory import members
 from pyplay.plugins.api.ansible.errors import AnsibleError

@@ -6,13 +6,13 @@ import os
 from collections.abc import Mapping
 from contextlib import suppress
 from decimal import Decimal
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from jinja2.nativetypes import NativeEnvironment
 
 from pyplay.base.config.ini import read_ini
 from pyplay.base.diagnostics.errors import UndefinedError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.language.inventory.trust import trusted

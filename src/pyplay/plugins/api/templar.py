@@ -52,7 +52,7 @@ def _constants_of(path: str) -> frozenset[object]:
     """Return the literals in the Python file at `path`."""
     try:
         tree = ast.parse(inputs.read_bytes(path))
-    except (OSError, SyntaxError):
+    except OSError, SyntaxError:
         return frozenset()
     return frozenset(node.value for node in ast.walk(tree) if isinstance(node, ast.Constant))
 

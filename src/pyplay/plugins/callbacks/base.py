@@ -6,11 +6,10 @@ Source: the Ansible documentation, "Developing plugins", and the calls that publ
 
 from __future__ import annotations
 
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.plugins.api.ansible.plugins import callback
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
 from pyplay.report.assembly import display_options_of

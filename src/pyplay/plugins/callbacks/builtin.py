@@ -7,9 +7,9 @@ and call the helper methods that subclasses commonly override.
 from __future__ import annotations
 
 import json
+from functools import cached_property
 from typing import Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.plugins.callbacks.base import CallbackBase
 from pyplay.plugins.callbacks.views import TaskInclude
 from pyplay.report.failures import FailureFormatter

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 from pyplay.report.shown import censor, is_gathered_facts

@@ -5,11 +5,11 @@ from __future__ import annotations
 import datetime as dt
 from contextlib import suppress
 from dataclasses import field
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.paths import is_file
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of

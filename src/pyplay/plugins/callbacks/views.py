@@ -9,12 +9,12 @@ Source: the attributes that published callbacks read, observed with ansible-core
 from __future__ import annotations
 
 import uuid
+from functools import cached_property
 from itertools import groupby
 from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook import model
 from pyplay.language.playbook.compile import compile_play, compile_role, role_handlers
 from pyplay.language.playbook.walk import tasks_of

@@ -44,7 +44,7 @@ def confined(refused: list[str] | None) -> Generator[None]:
 
 
 def confine_new_threads() -> None:
-    """Confine each thread that this process starts from now on. Python 3.11 has no audit event for that."""
+    """Confine each thread that this process starts from now on."""
 
     def begin(*_: object) -> None:
         sys.setprofile(None)

@@ -121,7 +121,7 @@ class Child:
                     self.channel.send(attempt(getattr(served, method), *args, **kwargs))
                 else:
                     getattr(served, method)(*args)
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             raise self.ended() from None
 
     def ended(self) -> ChildEndedError:

@@ -130,7 +130,7 @@ class PluginProcess:
             self._is_busy = False
             try:
                 self._child.outcome(self.served, time.monotonic() + EXIT_SECONDS)
-            except (ChildEndedError, TimeoutError):
+            except ChildEndedError, TimeoutError:
                 self.kill()
         return self._alive
 

@@ -9,16 +9,14 @@ import os
 import sys
 import threading
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, TypeVar
+from queue import SimpleQueue
+from typing import TYPE_CHECKING, Any
 
-from pyplay.base.inbox import Inbox
 from pyplay.plugins.isolation.forking import MAX_PRINTED_BYTES, attempt
 
 if TYPE_CHECKING:
     import io
     from collections.abc import Callable
-
-T = TypeVar("T")
 
 
 class Interrupted(BaseException):
@@ -54,7 +52,7 @@ class _Thread:
     """A thread that runs one job after another, until it is interrupted."""
 
     def __init__(self) -> None:
-        self.jobs: Inbox[Callable[[], None]] = Inbox()
+        self.jobs: SimpleQueue[Callable[[], None]] = SimpleQueue()
         self._thread = threading.Thread(target=self._work, daemon=True)
         self._thread.start()
 
@@ -86,7 +84,7 @@ class PluginThreads:
         os.dup2(2, 1)  # covers the programs that plugins start, too
         sys.stdout, sys.stderr = _Stream(sys.stdout, self._local), _Stream(sys.stderr, self._local)
 
-    async def run(self, function: Callable[[], T], printed: io.StringIO | None = None) -> T:
+    async def run[T](self, function: Callable[[], T], printed: io.StringIO | None = None) -> T:
         """Call `function` in a thread and return its result. Its output goes to `printed`. Raises ThreadError.
 
         Cancelling this coroutine interrupts the thread.

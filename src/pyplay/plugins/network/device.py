@@ -7,7 +7,7 @@ import io
 import json
 from functools import partial
 from html import escape
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
 from pyplay.base.blocking import refuse_ahead
@@ -40,7 +40,6 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.result import CallResult
     from pyplay.transport.shipping.search import ModuleFile
 
-T = TypeVar("T")
 
 _STOPPED = "the module was stopped before a request that it may not send"
 
@@ -187,7 +186,7 @@ class Device:
         if reason := await self._in_session(lambda session: session.reach(self._options), None):
             raise HostUnreachable(self.route.host, self.route.address, reason)
 
-    async def _in_session(
+    async def _in_session[T](
         self, work: Callable[[Session], T], policy: DryRun | Review | None, printed: io.StringIO | None = None
     ) -> T | None:
         """Return the result of `work`, which runs in a thread, or None if the gate has stopped it."""

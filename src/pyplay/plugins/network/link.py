@@ -5,12 +5,11 @@ from __future__ import annotations
 import asyncio
 from contextlib import suppress
 from itertools import count
-from queue import Empty
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
+from queue import Empty, SimpleQueue
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.base.inbox import Inbox
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine, Sequence
@@ -18,7 +17,6 @@ if TYPE_CHECKING:
     from pyplay.tasks.hosts.connections import Connections
     from pyplay.transport.connection.base import Connection, ConnectionOptions, Process
 
-T = TypeVar("T")
 
 MAX_ANSWER = 32 << 20
 """The bytes that a device may send in answer to one request."""
@@ -50,7 +48,7 @@ class Link:
         self._login = replace(login, kind="ssh", engine_options=(("owner", self._owner),))
         self._process: Process | None = None
         self._tasks: set[asyncio.Task[Any]] = set()
-        self._arrived: Inbox[bytes] = Inbox()
+        self._arrived: SimpleQueue[bytes] = SimpleQueue()
         self._seconds = self._deadline = 0.0
         self._size, self._tail, self._has_terminal = 0, b"", False
         self.failure, self.was_closed, self.is_established = "", False, False
@@ -95,7 +93,7 @@ class Link:
         """Log in, and start the first of `programs` that the device does not refuse. That has its own time limits."""
 
         async def start(connection: Connection) -> None:
-            self._arrived = Inbox()
+            self._arrived = SimpleQueue()
             self._process = await self._start_first(connection, programs, pty=pty)
             self._tasks.add(asyncio.create_task(self._receive(self._process)))
 
@@ -119,7 +117,7 @@ class Link:
                 return process
         return await connection.start(programs[-1], pty=pty)
 
-    def with_connection(self, work: Callable[[Connection], Coroutine[Any, Any, T]]) -> T:
+    def with_connection[T](self, work: Callable[[Connection], Coroutine[Any, Any, T]]) -> T:
         """Return the result of `work`, which runs on the event loop and gets the SSH connection."""
 
         async def run() -> T:
@@ -130,7 +128,7 @@ class Link:
         except HostUnreachable as error:
             self.fail(f"ssh connection failed: {error}")
 
-    def _on_loop(self, work: Callable[[], Coroutine[Any, Any, T]]) -> T:
+    def _on_loop[T](self, work: Callable[[], Coroutine[Any, Any, T]]) -> T:
         async def run() -> T:
             if self.failure:
                 raise asyncio.CancelledError
@@ -169,7 +167,7 @@ class Link:
         """Return the output that has arrived, waiting up to `seconds` for the first."""
         pieces: list[bytes] = []
         with suppress(Empty):
-            pieces.append(self._arrived.get(timeout=0 if self.was_closed else seconds))
+            pieces.append(self._arrived.get(timeout=0 if self.was_closed else max(0, seconds)))
             while True:
                 pieces.append(self._arrived.get(timeout=0))
         return b"".join(pieces)

@@ -12,7 +12,7 @@ import io
 import json
 from contextlib import closing, nullcontext, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError
@@ -49,7 +49,6 @@ if TYPE_CHECKING:
     from pyplay.tasks.remote import TaskRemote
     from pyplay.transport.shipping.build import BuiltModule
 
-T = TypeVar("T")
 _DISCOVERED = "discovered_interpreter_python"
 _CLEANUP_SECONDS = 10
 _STYLES = {"binary": "binary", "key_value": "old", "want_json": "non_native_want_json", "json_args": "new"}
@@ -312,7 +311,7 @@ class TaskHost:
         self.ending = self.ending or error
         return Interrupted()
 
-    def _wait(self, run: Callable[[], Awaitable[T]]) -> T:
+    def _wait[T](self, run: Callable[[], Awaitable[T]]) -> T:
         """Run a coroutine on the event loop and wait for it. Errors are converted to Ansible's exception classes."""
         if self._closed or self.ending is not None:
             raise Interrupted
@@ -330,7 +329,7 @@ class TaskHost:
         except Exception as error:  # noqa: BLE001  # `ActionRun` raises it again on the event loop
             raise self._end(error) from None
 
-    async def _run_tracked(self, run: Callable[[], Awaitable[T]]) -> T:
+    async def _run_tracked[T](self, run: Callable[[], Awaitable[T]]) -> T:
         task = asyncio.current_task()
         if task is None or self._closed:
             raise asyncio.CancelledError

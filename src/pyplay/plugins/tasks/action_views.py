@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import os
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.keywords import TASK_FIELDS, Takes
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath

@@ -77,7 +77,7 @@ class Guest:
                 return getattr(self, method)(*args)
         except AnsibleConnectionFailure as error:
             raise HostUnreachable(self._options.host, self._options.address, str(error)) from None
-        except (BecomeError, RunnerError):
+        except BecomeError, RunnerError:
             raise
         except BaseException as error:  # noqa: BLE001  # the top-level handler for plugin code
             self._parent.end_if_forked(error)

@@ -10,12 +10,11 @@ import os
 import signal
 import sys
 import threading
-from functools import cache
+from functools import cache, cached_property
 from importlib.util import find_spec
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
 from pyplay.plugins.isolation.containment import contain_errors

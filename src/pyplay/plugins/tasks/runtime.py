@@ -10,12 +10,11 @@ from __future__ import annotations
 import os
 import threading
 from contextlib import contextmanager
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.blocking import refuse_ahead, require_thread
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.homes import install_hint

@@ -15,12 +15,11 @@ from __future__ import annotations
 import time
 from collections import Counter, defaultdict
 from contextlib import contextmanager, suppress
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.read_log import LOG, ReadLog
 from pyplay.calls.routes import identity_key
 from pyplay.language.playbook.addresses import with_hidden_keys

@@ -9,11 +9,10 @@ from __future__ import annotations
 import shlex
 from collections import defaultdict
 from contextlib import nullcontext
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.documents import PENDING, update
 from pyplay.ledger.locks import running_elsewhere
 from pyplay.ledger.model import Document, Holder, Transaction

@@ -25,11 +25,10 @@ from __future__ import annotations
 import hashlib
 import os
 from collections import defaultdict
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs, read_log
 from pyplay.base.source.read_log import Read
 from pyplay.language.playbook.action_table import traits_of

@@ -6,9 +6,9 @@ Its arguments may be secret, so `HostRecord.steps` has only a keyed digest of th
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.host_records import Edit, HostRecord, StepDigests, records_by_host
 from pyplay.ledger.machines import is_other_machine
 from pyplay.plan.model.basis import planned_hosts

@@ -10,11 +10,10 @@ the one before, and a drift check can then report what is missing.
 from __future__ import annotations
 
 from collections import defaultdict
-from functools import partial
+from functools import cached_property, partial
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Key, Ownership, Transaction
 from pyplay.ledger.prefetch import each_scope, in_groups

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import asyncio
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
@@ -51,7 +51,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.item_run import ItemRun
     from pyplay.transport.connection.base import ConnectionOptions
 
-Examiner: TypeAlias = "Callable[[RemoteCall], Awaitable[Finding]]"
+type Examiner = Callable[[RemoteCall], Awaitable[Finding]]
 
 KNOWN_FINDING = "known_finding"
 """The option of a call that needs no host. Its value is a function that returns the call's `Finding`."""

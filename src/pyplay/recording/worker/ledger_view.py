@@ -10,9 +10,9 @@ other questions, each with its own cache and in a module of its own.
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.machines import bindings_of
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.selection import Entries

@@ -8,10 +8,9 @@ tasks do is added, so a rule that an earlier task has just set holds at once.
 from __future__ import annotations
 
 from collections import defaultdict
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import with_hidden_keys
 from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.fired_triggers import changed_elsewhere

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import zlib
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
@@ -36,7 +36,6 @@ if TYPE_CHECKING:
     from pyplay.tasks.run_mode import RunnableTask
     from pyplay.tasks.task_run import TaskGate
 
-T = TypeVar("T")
 
 _NAMING_OPTIONS = frozenset({
     "_raw_params", "_variable_params", "attr", "chain", "db", "dest", "destfile", "entity", "exact_count", "exclude",
@@ -98,7 +97,7 @@ class _LoggedTask(ReadLog):
             if LOG.get() is self:  # a coroutine that is dropped may be closed in the context of another task
                 LOG.set(outer)
 
-    def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
+    def evaluate[T](self, part: Part, function: Callable[..., T], *args: Any) -> T:
         value = super().evaluate(part, function, *args)
         self._note_value(part, value)
         return value

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.calls.protocol import IDS
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.resources.model import Attributes, ResourceId
 
-Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
+type Rules = Callable[[LedgerEntry, Claim], UndoRule]
 
 FORCE, WITH_DATA = "--force", "--with-data"
 

@@ -7,10 +7,10 @@ every node. pyplay cannot tell a cluster from independent servers, so a real lef
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.resources.model import Change

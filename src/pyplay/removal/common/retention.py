@@ -15,10 +15,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from dataclasses import field
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import Claim, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS, kind_of

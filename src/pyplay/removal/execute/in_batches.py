@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from contextlib import nullcontext
 from copy import copy
+from functools import cached_property
 from itertools import groupby
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import AD_HOC
-from pyplay.base.fork_safety import cached_property
 from pyplay.calls.direct_calls import OpenPlay, base_directory, on_recorded_way
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.lifecycle.modes import plain_mode

@@ -188,7 +188,7 @@ class RemovalCall:
                     return [*outcomes, replace(failure({"msg": error}), reason=UNREACHABLE)]
                 except _CALL_ERRORS as error:
                     answers = [failure({"msg": error})] * len(removals)
-                outcomes += map(self._with_masked_error, removals, answers)
+                outcomes += map(self._with_masked_error, removals, answers, strict=False)
                 answered = zip(removals, answers, strict=False)
                 # A failure holds up nothing in check mode. Nor does a resource that has not come back, which is retried
                 # later.

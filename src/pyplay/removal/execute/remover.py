@@ -13,11 +13,10 @@ from __future__ import annotations
 import shlex
 from collections import Counter
 from contextlib import contextmanager, nullcontext
-from functools import partial
+from functools import cached_property, partial
 from itertools import chain
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import INTENT, OBSERVED, new_run, update

@@ -9,11 +9,10 @@ One `PlanCoverage` serves all claims of a plan. It computes each answer on deman
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.model import Key, Ownership
@@ -38,8 +37,6 @@ if TYPE_CHECKING:
     from pyplay.removal.orphans.remaining_doubts import RemainingDoubts
     from pyplay.removal.orphans.trace import Evaluation, Trace
     from pyplay.removal.orphans.uncertain_tasks import TasksWithDoubts
-
-T = TypeVar("T")
 
 
 class PlanCoverage:
@@ -114,7 +111,7 @@ class PlanCoverage:
             self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
         return self._missing_inputs[record, sources]
 
-    def _created(self, create: Callable[..., T], missing: MissingInputs) -> T:
+    def _created[T](self, create: Callable[..., T], missing: MissingInputs) -> T:
         limit = Reason.LIMITED if self._remover.is_limited else ""
         return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
 

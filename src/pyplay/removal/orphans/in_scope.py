@@ -13,9 +13,9 @@ import posixpath
 import re
 from collections import defaultdict
 from fnmatch import fnmatchcase
+from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address

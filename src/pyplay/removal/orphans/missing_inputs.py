@@ -23,13 +23,12 @@ import os
 from collections import defaultdict
 from contextlib import suppress
 from fnmatch import filter as matching
-from functools import cache
+from functools import cache, cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.suggest import nearest
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import read_log
 from pyplay.base.source.read_log import Read
 from pyplay.base.source.shapes import is_list, is_map

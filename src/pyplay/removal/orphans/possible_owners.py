@@ -17,9 +17,9 @@ names of runs sort by time, so `<=` tells which of two runs came first.
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.removal.common.retention import FUTURE_RUN

@@ -6,10 +6,10 @@ Otherwise the step is just applied again, with a note that says why.
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of

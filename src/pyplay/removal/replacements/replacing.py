@@ -15,12 +15,11 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.plan.model.basis import planned_hosts

@@ -16,10 +16,10 @@ import posixpath
 from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import field
-from typing import TYPE_CHECKING, TypeAlias
+from functools import cached_property
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.model import Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.plan.model.removals import Disposition, Removal
@@ -99,7 +99,7 @@ class Undo:
         return staying
 
 
-Rule: TypeAlias = Callable[[Removal, Undo], str | None]
+type Rule = Callable[[Removal, Undo], str | None]
 
 
 def kept_by(rules: Sequence[Rule], removals: Mapping[Key, Removal], run: RunFacts) -> dict[Key, Removal]:

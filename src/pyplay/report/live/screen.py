@@ -17,10 +17,9 @@ import termios
 import threading
 import time
 from contextlib import suppress
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, TextIO
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.tasks.contract.terminal import ControllerTerminal
 
 if TYPE_CHECKING:

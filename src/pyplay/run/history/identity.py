@@ -11,13 +11,12 @@ from __future__ import annotations
 import os
 from collections import ChainMap
 from contextlib import suppress
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.project_roots import project_root
@@ -232,7 +231,7 @@ class HostIdentities:
         try:
             with inputs.view().continuation()(None):
                 return f"{self._render(value, variables)}".replace(host, "*")  # it outlasts a rename of the host
-        except (AuthorError, NotAhead):
+        except AuthorError, NotAhead:
             return ""
         finally:
             AHEAD.reset(token)

@@ -96,7 +96,7 @@ def git_revision(directory: Path) -> str:
         head = _text(git / "HEAD")
         if head.startswith("ref:"):
             head = _resolve(git / _text(git / "commondir"), head.removeprefix("ref:").strip())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""
     return head if _REVISION.fullmatch(head) else ""
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import binascii
 import json
 import os
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.user_key import DecryptionError, ensure_key, find_key
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ class Outputs:
             return ""
         try:
             encrypted = self._encrypting_key.encrypt(json.dumps(output).encode(), self._run_id)
-        except (ImportError, MemoryError):  # the cipher is loaded on first use, when memory may have run out
+        except ImportError, MemoryError:  # the cipher is loaded on first use, when memory may have run out
             return ""
         return binascii.b2a_base64(encrypted, newline=False).decode()
 
@@ -44,7 +44,7 @@ class Outputs:
             return None
         try:
             return json.loads(self._decrypting_key.decrypt(binascii.a2b_base64(encrypted), self._run_id))
-        except (DecryptionError, ValueError):
+        except DecryptionError, ValueError:
             return None
 
     @cached_property

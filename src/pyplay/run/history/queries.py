@@ -48,7 +48,7 @@ def parse_time(text: str) -> float:
         return time.time() - float(age[1]) * _UNIT_SECONDS[age[2]]
     try:
         return datetime.fromisoformat(text).timestamp()
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         message = f"expected an age such as 12h or 7d, or a time such as 2026-01-31 or 2026-01-31T22:00, not '{text}'"
         raise ValueError(message) from None
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import json
 import re
+from functools import cached_property
 from time import time
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.diffs import diff_text
 from pyplay.report.failures import failure_reason

@@ -46,6 +46,6 @@ def _selected(inventory: Inventory, text: str) -> frozenset[str] | None:
         if not (is_list(patterns) and all(map(_PLAIN_PATTERN.fullmatch, patterns))):
             return None
         hosts = [host for each in patterns for host in select_names(inventory, each, on_warning=unmatched.append)]
-    except (AuthorError, ValueError, TypeError, RecursionError):
+    except AuthorError, ValueError, TypeError, RecursionError:
         return None
     return None if unmatched else frozenset(hosts)

@@ -65,7 +65,7 @@ def unpack(run_id: str, data: bytes) -> Tables | None:
             if name in stored
         }
         return tables if _is_consistent(run_id, tables) else None
-    except (zlib.error, ValueError, TypeError, LookupError, RecursionError):
+    except zlib.error, ValueError, TypeError, LookupError, RecursionError:
         return None
 
 

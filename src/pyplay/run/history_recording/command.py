@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from functools import cached_property
 from time import time
 from typing import TYPE_CHECKING, Self
 
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError, PyplayError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.state import state_directory
 from pyplay.run.request import RunRequest
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
@@ -154,7 +154,7 @@ def is_root_in_users_home() -> bool:
     user = os.environ.get("SUDO_UID")
     try:
         return user is not None and os.geteuid() == 0 and str(os.stat(os.environ["HOME"]).st_uid) == user != "0"  # noqa: PTH116  # str paths
-    except (KeyError, OSError):
+    except KeyError, OSError:
         return False
 
 

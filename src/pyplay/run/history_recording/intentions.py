@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.templating.syntax import is_template
@@ -63,7 +63,7 @@ class Intentions(Course):
         try:
             pattern = host_pattern(_rendered_ahead(renderer, play))
             hosts = select_names(project.inventory, pattern, limit=project.options.limit, on_warning=unmatched.append)
-        except (AuthorError, NotAhead):  # reported or resolved when the play starts
+        except AuthorError, NotAhead:  # reported or resolved when the play starts
             hosts = None
         if hosts is None or unmatched:
             self._open_plays.add(play.id)

@@ -14,9 +14,9 @@ from __future__ import annotations
 import json
 import os
 from contextlib import suppress
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.state import state_directory
 from pyplay.run.history.origin import playbook_identity
 from pyplay.run.history.pending_work import PendingWork, name_digest

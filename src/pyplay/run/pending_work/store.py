@@ -10,10 +10,10 @@ from __future__ import annotations
 import os
 from collections import defaultdict
 from contextlib import suppress
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.state import state_directory
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.run.history.pending_work import PendingKind, PendingWork, handler_key, handler_work, notification_work

@@ -16,12 +16,12 @@ import os
 import re
 import time
 from contextlib import suppress
+from functools import cached_property
 from itertools import islice
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.action_table import traits_of

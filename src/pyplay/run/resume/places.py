@@ -10,7 +10,7 @@ Of a task, this reads only `id`, `label` and `resolved_action`, so it works as w
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypedDict, TypeVar
+from typing import TYPE_CHECKING, TypedDict
 
 from pyplay.base.dataclass import dataclass
 from pyplay.language.playbook.model import Block
@@ -23,9 +23,6 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.run.resume.sent_task import SentTask
-
-
-T = TypeVar("T")
 
 
 class Stage(TypedDict):
@@ -177,7 +174,7 @@ def reopen_uncommitted(entries: Sequence[SentTask], places: Collection[SentTask]
     return list(dict.fromkeys(entry for entry, _ in lost))
 
 
-def _unfinished_transactions(work: Iterable[tuple[T, Mapping[str, bool] | None]]) -> list[T]:
+def _unfinished_transactions[T](work: Iterable[tuple[T, Mapping[str, bool] | None]]) -> list[T]:
     """Return the pieces of the transactions that are open or incomplete. A piece that has failed comes with None."""
     by_session: dict[str, list[T]] = {}
     incomplete, lost = set[str](), list[T]()

@@ -13,11 +13,11 @@ import binascii
 import os
 import zlib
 from contextlib import suppress
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.user_key import ensure_key
 from pyplay.language.playbook.action_table import traits_of

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import heapq
 from collections import deque
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
-Needs: TypeAlias = "Sequence[Collection[int]]"
+type Needs = Sequence[Collection[int]]
 
 
 _MAX_REDUCED = 20_000  # nodes

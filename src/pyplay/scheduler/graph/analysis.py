@@ -13,13 +13,13 @@ group gets its own dependencies. A `Unit` is a task or a block.
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import cached_property
 from itertools import chain
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.model import Block, Task
 from pyplay.language.playbook.uses import KeyTree, Use, uses_of
 from pyplay.language.playbook.walk import tasks_of, walk

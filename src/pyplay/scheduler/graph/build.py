@@ -213,7 +213,7 @@ def _connect(draft: Draft, dependencies: Iterable[Dependency]) -> None:
     """
     for task, needs, reason, origin, detail in dependencies:
         own, other = draft.blocks[task], draft.blocks[needs]
-        common = sum(map(int.__eq__, own, other))
+        common = sum(map(int.__eq__, own, other, strict=False))
         node = own[common] if len(own) > common else draft.entries[task]
         needed = draft.ends[other[common]] if len(other) > common else draft.exits[needs]
         # Skip edges between sections of one block: a later section already waits for the earlier one, even if that

@@ -51,7 +51,7 @@ def analyze_text(jinja: jinja2.Environment, text: str, *, bare: bool = False) ->
         tree = parse_expression(jinja, text) if bare else jinja.parse(text)
         parts = list(tree.find_all(nodes.Node))
         functions = {(kind, name): effects_by_name(kind, name) for kind, name, _ in named_calls(tree)}
-    except (jinja2.TemplateSyntaxError, RecursionError):
+    except jinja2.TemplateSyntaxError, RecursionError:
         return TextReads(opaque="one of its templates cannot be parsed")
     names = [part.name for part in parts if isinstance(part, nodes.Name) and part.ctx == "load"]
     calls = {name.rpartition(".")[2] for _, name in functions}

@@ -9,7 +9,7 @@ from __future__ import annotations
 import posixpath
 import re
 from itertools import chain
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.arguments import RAW
@@ -21,10 +21,10 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
     from pyplay.scheduler.graph.preview import Preview
 
-Links: TypeAlias = list[tuple[tuple[str, ...], str]]
+type Links = list[tuple[tuple[str, ...], str]]
 """The key of each link, with the path of its target."""
 
-_Index: TypeAlias = dict[tuple[str, ...], Links]
+type _Index = dict[tuple[str, ...], Links]
 _LN = re.compile(r"""\bln (?:-\S+ )*['"]?([^\s'";&|]+)['"]? ['"]?([^\s'";&|]+)""")
 _RECURSIVE_OPTIONS = frozenset({"follow", "recurse", "remote_src"})
 _MAX_ALIASES = 16  # the most alternative paths for one use, because links may form a cycle

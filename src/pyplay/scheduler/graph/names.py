@@ -98,5 +98,5 @@ def names_of(task: Task) -> Iterator[str]:
 
 def _common_steps(task: Task, other: Task) -> int:
     """Return how many leading parts the addresses of two tasks share. A higher number means that they are closer."""
-    equal = map(str.__eq__, Address(task.address).steps[:-1], Address(other.address).steps[:-1])
+    equal = map(str.__eq__, Address(task.address).steps[:-1], Address(other.address).steps[:-1], strict=False)
     return sum(takewhile(bool, equal))

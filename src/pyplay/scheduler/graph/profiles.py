@@ -6,12 +6,12 @@ across all hosts. A task has the same profile on every host.
 
 from __future__ import annotations
 
+from functools import cached_property
 from operator import attrgetter
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.diagnostics.model import Origin
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import to_utf8
 from pyplay.base.source.shapes import is_list, is_map

@@ -7,7 +7,7 @@ tasks, and are flattened.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.model import Block, Task, TaskKind
@@ -16,7 +16,7 @@ from pyplay.language.playbook.walk import marks_end_of_role
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
-Unit: TypeAlias = Task | Block
+type Unit = Task | Block
 
 
 def units_of(items: Iterable[Unit]) -> Iterator[Unit]:

@@ -7,11 +7,11 @@ result covers all hosts of the play.
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, TypeAlias, cast
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play, Task
     from pyplay.language.templating.templar import Templar
 
-Templars: TypeAlias = "Callable[[str | None, Play, Task | None], Templar]"
+type Templars = Callable[[str | None, Play, Task | None], Templar]
 
 HERE = "localhost"
 """The machine name used for every host that has a local connection."""

@@ -8,7 +8,7 @@ import os
 from collections import deque
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.source import inputs
@@ -47,7 +47,6 @@ OPTIONS = {
     "required_one_of": [["src", "content"]],
 }
 
-_T = TypeVar("_T")
 _Directory = tuple[str, tuple[str, ...]]  # the arguments of `_walk_directory`
 _FileCall = tuple[dict[str, Any], Content]  # the arguments of the module, and what it may request
 _MAX_CONCURRENT_COPIES = 8
@@ -340,7 +339,7 @@ class _TreeCopy:
         return {key: self._call.args[key] for key in _ATTRIBUTE_OPTIONS if key in self._call.args}
 
 
-async def _concurrently(function: Callable[[_T], Awaitable[Result]], items: Sequence[_T]) -> list[Result]:
+async def _concurrently[T](function: Callable[[T], Awaitable[Result]], items: Sequence[T]) -> list[Result]:
     """Return the results of `function` for `items`.
 
     After an exception no call is begun. It is raised once those under way have ended, so that their changes are

@@ -151,7 +151,7 @@ def integer(args: ModuleOptions, option: str, default: int = 0) -> int:
         return default
     try:
         return int(value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise ActionRefused(f"argument '{option}' is not an integer: {value!r}") from None
 
 

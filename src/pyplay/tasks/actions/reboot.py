@@ -117,7 +117,7 @@ async def _shut_down(call: ActionCall, args: dict[str, Any]) -> None:
     try:
         async with asyncio.timeout(args["reboot_timeout"]):  # detecting a dead connection can take minutes
             result = await call.remote.raw(command)
-    except (HostUnreachable, RunnerError, TimeoutError):
+    except HostUnreachable, RunnerError, TimeoutError:
         return
     # A silent exit status of 255 only means that the shutdown ended the SSH session.
     if result["rc"] > 0 and not (result["rc"] == 255 and not result["stderr"].strip()):

@@ -85,7 +85,7 @@ async def _shutdown_command(call: ActionCall, args: dict[str, Any]) -> str:
 async def _shut_down(call: ActionCall, command: str) -> None:
     try:
         result = await call.remote.raw(command)
-    except (HostUnreachable, RunnerError):
+    except HostUnreachable, RunnerError:
         return
     # A silent exit status of 255 only means that the shutdown ended the SSH session.
     if result["rc"] > 0 and not (result["rc"] == 255 and not result["stderr"].strip()):

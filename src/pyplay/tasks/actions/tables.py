@@ -98,7 +98,7 @@ def read_table(path: str | Path, *, builtin: bool = True) -> dict[str, Any] | No
             return find_options(ast.parse(source)) if find_style(path, source) == "pyplay" else None
         literal = LITERAL.search(source.decode())
         return None if literal is None else ast.literal_eval(literal[0].partition("=")[2].strip())
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return None
 
 

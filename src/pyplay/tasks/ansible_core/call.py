@@ -105,7 +105,7 @@ class CoreCall:
             while (message := await self._reader.readuntil())[:1] != b"R":
                 if (answer := await hear(chr(message[0]), json.loads(message[1:]))) is not None:
                     self._send(answer)
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             await self._stop()
             raise RunnerError("the process in which ansible-core executed the task has died") from None
         except BaseException:

@@ -101,6 +101,6 @@ def _answer(*command: str) -> str:
                 command, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace",
                 timeout=_ANSWER_SECONDS, check=False,
             ).stdout  # fmt: skip
-        except (OSError, subprocess.TimeoutExpired):
+        except OSError, subprocess.TimeoutExpired:
             _answers[command] = ""
     return _answers[command]

@@ -24,7 +24,7 @@ def digest(item: object) -> str:
 
     try:
         text = json.dumps(item, sort_keys=True, default=_as_json)
-    except (TypeError, ValueError, RecursionError):  # keys of several types, for example
+    except TypeError, ValueError, RecursionError:  # keys of several types, for example
         text = ascii(item)
     return blake2s(text.encode(), digest_size=8).hexdigest()
 

@@ -7,10 +7,10 @@ imported and created on first use, because some runs never contact a host.
 from __future__ import annotations
 
 from contextlib import asynccontextmanager
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.tasks.hosts.open_calls import OpenCalls
 from pyplay.tasks.hosts.silence import SilenceWatch
 from pyplay.tasks.hosts.visits import Visits

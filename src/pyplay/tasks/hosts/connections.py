@@ -18,7 +18,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Protocol, TypeVar, cast
+from typing import TYPE_CHECKING, Protocol, cast
 
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.tasks.hosts.login_limiter import LoginLimiter
@@ -33,7 +33,6 @@ if TYPE_CHECKING:
     from pyplay.transport.connection.base import CommandConnection, Connection, ConnectionOptions
     from pyplay.transport.shipping.client import RunnerClient
 
-T = TypeVar("T")
 
 _SPARE_SECONDS = 5.0  # for the Runners of a spare connection to answer. After that, a new login is the better bet
 
@@ -345,7 +344,7 @@ class Connections:
             connection = self._connections[options] = await _await_opening(self._transport.open(options), options)
         return connection
 
-    async def _run_limited(self, login: Callable[[], Awaitable[T]]) -> T:
+    async def _run_limited[T](self, login: Callable[[], Awaitable[T]]) -> T:
         """Run `login` under the login limiter, retrying once if it timed out under load."""
         async with self._login_limiter.turn() as turn:
             try:
@@ -370,7 +369,7 @@ def _is_timeout_after_contact(error: Exception) -> bool:
     return isinstance(cause, SlowLogin) or (isinstance(cause, NotStarted) and cause.status is None)
 
 
-async def _await_opening(opening: Awaitable[T], options: ConnectionOptions) -> T:
+async def _await_opening[T](opening: Awaitable[T], options: ConnectionOptions) -> T:
     """Await `opening`. If another task cancels it, treat that as a failed connection."""
     try:
         return await opening

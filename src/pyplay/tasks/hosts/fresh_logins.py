@@ -77,7 +77,7 @@ async def _checksum(connection: Connection) -> str:
     """Return a checksum of what a login reads, or "" if the host gives none."""
     try:
         started = await start_program(connection, None, [DEFAULT_SHELL, "-c", _PRINT_CHECKSUM], marker=_MARKER)
-    except (NotStarted, HostUnreachable):
+    except NotStarted, HostUnreachable:
         return ""
     started.process.close()
     return started.line

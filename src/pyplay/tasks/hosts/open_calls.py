@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import contextmanager, nullcontext, suppress
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError
 from pyplay.tasks.contract.executor import StoppedTask
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.executor import StopState
     from pyplay.tasks.hosts.silence import SilenceWatch
 
-T = TypeVar("T")
 TaskKey = tuple[str, int]  # host and task id
 
 STOP_SECONDS = 3.0
@@ -57,7 +56,7 @@ class OpenCalls:
         """Record that a task starts an async job, which no interrupt stops."""
         self._jobs[host] = task_id
 
-    async def command(self, host: str, task_id: int, output: asyncio.Future[T]) -> T:
+    async def command[T](self, host: str, task_id: int, output: asyncio.Future[T]) -> T:
         """Wait for the `output` of a command that runs without a Runner.
 
         Such a command would die at its next write if nobody read it. After `detach`, cancelling therefore waits for it.

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import os
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.blocking import AHEAD, NotAhead, refuse_ahead
 from pyplay.language.variables.read_watch import ALL_NAMES, watched
@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from pyplay.language.templating.scope import Scope
     from pyplay.language.templating.templar import Templar
 
-T = TypeVar("T")
 TIMESTAMP_LAG_NS = 50_000_000
 """Nanoseconds by which a file's timestamp may lag behind the clock."""
 
@@ -60,7 +59,7 @@ def running_ahead() -> Generator[None]:
         AHEAD.reset(before)
 
 
-def run_without_suspending(run: Coroutine[Any, Any, T]) -> T | None:
+def run_without_suspending[T](run: Coroutine[Any, Any, T]) -> T | None:
     """Return the result of the coroutine `run` if it never suspends; otherwise close it and return None."""
     try:
         run.send(None)

@@ -172,7 +172,7 @@ class ParallelLoop:
         item.has_ended.set()
 
     async def _run(self, item: _Item) -> None:
-        TASK_STATE.set({})  # a plugin's instance and event loop serve one thread at a time
+        TASK_STATE.set({})  # a plugin's instance serves one thread at a time
         try:
             item.outcome = await self._outcome_of(item)
             self._running.discard(cast("asyncio.Task[None]", asyncio.current_task()))

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from functools import cached_property
 from importlib import import_module
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.portable import name_the_user
 from pyplay.transport.connection.kinds import KINDS, LOCAL_KINDS, OPENSSH_KINDS, SSH_KINDS
 from pyplay.transport.connection.local import LocalConnection

@@ -11,13 +11,13 @@ import ast
 import json
 import sys
 from contextlib import suppress
+from functools import cached_property
 from hashlib import sha256
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.paths import change_stamp
 from pyplay.transport.shipping.archive import make_zip
@@ -272,7 +272,7 @@ class ModuleBuilder:
     def _make_python(self, file: ModuleFile, source: bytes, style: Style) -> BuiltModule:
         try:
             main, imports, options = _read_builtin(file) if file.builtin else _read_third_party(file, source)
-        except (SyntaxError, ValueError):
+        except SyntaxError, ValueError:
             if file.builtin:
                 raise
             # It may target another Python version, so ship it without an import table and let the host decide.

@@ -131,7 +131,7 @@ def _parse_header(text: bytes, shape: FrameShape, body_size: int) -> dict[str, A
     """Parse the header of a frame whose body has `body_size` bytes. Raises RunnerError if it does not match `shape`."""
     try:
         header: Any = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         header = None
     if isinstance(header, dict) and any(_has_exactly(header, keys) for keys in shape.headers):  # pyright: ignore[reportUnknownArgumentType]  # JSON
         out: Any = header.get("out", 0)  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # JSON

@@ -138,7 +138,7 @@ def _try_decode(decoder: json.JSONDecoder, text: str, offset: int) -> tuple[obje
         return *decoder.raw_decode(text, offset), 0
     except json.JSONDecodeError as error:
         return None, offset, error.pos + error.pos - offset
-    except (ValueError, RecursionError):  # too many digits or levels; the error has no position
+    except ValueError, RecursionError:  # too many digits or levels; the error has no position
         return None, offset, 2 * len(text) - offset
 
 

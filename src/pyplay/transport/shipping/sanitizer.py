@@ -51,7 +51,7 @@ def sanitize(result: Result) -> Result:
     if "rc" in result and not isinstance(result["rc"], int):
         try:
             result["rc"] = int(result["rc"])
-        except (ValueError, TypeError, OverflowError):
+        except ValueError, TypeError, OverflowError:
             del result["rc"]
     if "diff" in result and (diff := _normalize_diff(result.pop("diff"))) is not None:
         result["diff"] = diff

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.base.config.platforms import NETWORK_GROUPS
@@ -16,7 +16,6 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.suggest import nearest
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import (
     BUILTIN_PREFIX,

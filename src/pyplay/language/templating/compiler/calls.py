@@ -207,7 +207,7 @@ def wrap_function(
         except UndefinedUse as error:
             error.undefined.is_old_form |= took_undefined
             return error.undefined  # it can be replaced by `default`, and fails if it is used
-        except (PyplayError, jinja2.UndefinedError, CallFailedError):
+        except PyplayError, jinja2.UndefinedError, CallFailedError:
             raise
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
             if passes_undefined and is_plugin and args and type(args[0]) is Undefined:
@@ -359,7 +359,7 @@ class CallTable(dict[str, Any]):
         """Return the wrapped function named `key`, or `default`."""
         try:
             return self[key]
-        except (KeyError, TypeError):
+        except KeyError, TypeError:
             return default
 
     def __contains__(self, name: object) -> bool:

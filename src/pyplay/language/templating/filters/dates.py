@@ -36,9 +36,8 @@ def _format_time(string_format: str, second: Any, utc: Any) -> str:
 
 
 def _offset(moment: datetime) -> str:
-    """Return the UTC offset with a colon, for `%:z`, which Python supports only since 3.12."""
-    text = moment.astimezone().strftime("%z") if moment.tzinfo is None else moment.strftime("%z")
-    return f"{text[:3]}:{text[3:]}"
+    """Return the UTC offset with a colon, for `%:z`, which Python leaves empty for local time."""
+    return moment.astimezone(moment.tzinfo).strftime("%:z")
 
 
 @pure

@@ -175,7 +175,7 @@ def system_hash(data: bytes, scheme: Scheme, salt: str, rounds: int | None) -> s
             import ctypes  # noqa: PLC0415  # some builds of Python lack it
 
             crypt = ctypes.CDLL(library).crypt_r
-        except (ImportError, OSError, AttributeError):
+        except ImportError, OSError, AttributeError:
             continue
         cost = "" if rounds in (None, _IMPLICIT_ROUNDS) else f"rounds={rounds}$"
         setting = f"{_CRYPT_PREFIXES[scheme.name]}{cost}{salt}$".encode()

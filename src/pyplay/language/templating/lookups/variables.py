@@ -66,7 +66,7 @@ def _from_hostvars(name: str, call: LookupCall) -> Any:
     hosts = call.variables.get("hostvars")
     try:
         return hosts[host].get(name, _NOTHING) if hosts is not None and host is not None else _NOTHING
-    except (KeyError, TypeError, AttributeError):
+    except KeyError, TypeError, AttributeError:
         return _NOTHING
 
 

@@ -9,14 +9,12 @@ from __future__ import annotations
 
 from contextvars import ContextVar
 from enum import Enum, IntEnum
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.blocking import without_blocking
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-
-T = TypeVar("T")
 
 
 class Flaw(IntEnum):
@@ -54,7 +52,7 @@ class Assumptions:
         self.is_used = False
         self.refused: set[Flaw] = set()
 
-    def call(self, function: Callable[..., T], *args: Any) -> T:
+    def call[T](self, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`. Raises BlockingLookup instead of running a lookup that may have side effects."""
         token = _ASSUMPTIONS.set(self)
         try:

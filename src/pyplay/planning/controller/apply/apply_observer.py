@@ -14,11 +14,11 @@ change without an actual one is reported as "not applied", and an actual change 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from functools import cached_property
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
@@ -233,7 +233,7 @@ class ApplyObserver(Observer):
         try:
             planned = _evaluate_when(templar, task, View.PLANNED)
             now = _evaluate_when(templar, task, View.FRESH)
-        except (AuthorError, UnrecordedQuestion):
+        except AuthorError, UnrecordedQuestion:
             return None
         if planned.holds == now.holds:
             return None

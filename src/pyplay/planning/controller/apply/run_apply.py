@@ -154,7 +154,7 @@ def _run_tasks(
         apply.console.write_note("A ledger error stopped the apply. Tasks that were running may have completed.\n")
         write_summary(apply.project, apply.console, apply.observer, error.exit_code)
         raise
-    except (AuthorError, KeyboardInterrupt):  # such as a wrong vault password, or Ctrl-C while the workers start
+    except AuthorError, KeyboardInterrupt:  # such as a wrong vault password, or Ctrl-C while the workers start
         apply.pending.end(finished=())
         for feature in attached:
             feature.tasks_aborted()

@@ -10,11 +10,10 @@ runs on `groups.db[0]`, and somebody lists a new node first.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from functools import cache
+from functools import cache, cached_property
 from operator import attrgetter
 from typing import TYPE_CHECKING
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.plan.model.basis import planned_hosts
 from pyplay.plan.model.overview import DroppedAction, MovedAction

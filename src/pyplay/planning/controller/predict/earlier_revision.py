@@ -11,7 +11,7 @@ import pickle
 import signal
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.settings import load_settings
 from pyplay.base.dataclass import replace
@@ -32,13 +32,12 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
-T = TypeVar("T")
 
 _STATE = ".pyplay"  # the first apply creates this directory
 _OPTIONS_OF_REVISION = ("playbooks", "inventory", "extra_vars", "module_path", "become", "become_user", "become_method")
 
 
-def with_revision(
+def with_revision[T](
     project: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
 ) -> T | None:
     """Return what `work` makes of the revision `name`, as if that were checked out at `root`, limited to `hosts`.
@@ -62,7 +61,7 @@ def with_revision(
     try:
         with os.fdopen(reader, "rb") as pipe:
             return pickle.load(pipe)  # noqa: S301  # our own process has written it
-    except (EOFError, pickle.UnpicklingError):  # it was killed
+    except EOFError, pickle.UnpicklingError:  # it was killed
         return None
     except BaseException:
         os.kill(pid, signal.SIGTERM)
@@ -71,7 +70,7 @@ def with_revision(
         os.waitpid(pid, 0)
 
 
-def _run(
+def _run[T](
     current: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
 ) -> T | None:
     ledger = open_ledger(current)  # the parent's connection cannot be shared

@@ -11,11 +11,10 @@
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.plan.model.approvals import Approvals
 from pyplay.planning.worker.apply.applied_task import AppliedTask

@@ -15,9 +15,9 @@ import json
 import re
 from contextlib import suppress
 from itertools import islice, zip_longest
-from os.path import commonprefix
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.shortening import common_start
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.variables.read_watch import host_of, watched
 
@@ -142,12 +142,12 @@ def _shown(planned: Any, now: Any, mask: Callable[[str], str]) -> tuple[str, str
     """Return both values as masked JSON. Long values are cut to where the difference begins and ends."""
     old = _masked_json(planned, mask)
     new = _masked_json(now, mask)
-    prefix_length = len(commonprefix((old, new)))  # noqa: RUF071  # texts, not paths
+    prefix_length = len(common_start(old, new))
     start = 0
     if max(len(old), len(new)) > _WIDTH:
         start = max(0, prefix_length - _WIDTH // 2)  # shortly before the first difference
 
-    suffix_length = len(commonprefix((old[prefix_length:][::-1], new[prefix_length:][::-1])))  # noqa: RUF071
+    suffix_length = len(common_start(old[prefix_length:][::-1], new[prefix_length:][::-1]))
 
     def cut(text: str) -> str:
         end = max(start + _WIDTH, len(text) - suffix_length)

@@ -21,10 +21,10 @@ A `set_fact` passes the three values on: `DeviationCheck.versions` yields them f
 from __future__ import annotations
 
 from enum import Enum
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, TypeVar
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
@@ -50,8 +50,7 @@ if TYPE_CHECKING:
     from pyplay.planning.worker.apply.changed_reads import ChangedRead, ReadTracker
     from pyplay.tasks.task_run import TaskRun
 
-T = TypeVar("T")
-Mask: TypeAlias = "Callable[[str], str]"
+type Mask = Callable[[str], str]
 
 _DIFFERS = "differs from the plan"
 _ONLY_REPORTING = frozenset({"assert", "debug", "pause", "set_stats", "validate_argument_spec"})
@@ -168,7 +167,7 @@ class DeviationCheck:
 
     # -- evaluating the task with one `View` ---------------------------------------------------------------------
 
-    def _evaluate(self, view: View, position: int | None, evaluate: Callable[[], T]) -> T | _NoValue:
+    def _evaluate[T](self, view: View, position: int | None, evaluate: Callable[[], T]) -> T | _NoValue:
         """Call `evaluate` with the variables of `view`, and the lookup results that the plan has for `position`."""
         replay_key = ReplayOnly(replay_key_name(self._task, self._host, position), self._base.environment.state)
         try:

@@ -294,7 +294,7 @@ def answer_of(data: bytes) -> Answer:
         if not (is_map(report) and is_list(report.get("resources")) and is_list(report.get("databases"))):
             return Answer(limit=_INVALID)
         files = tuple(map(_changed_file, report["resources"][:_MAX_FILES]))
-    except (ValueError, RecursionError, BadResourceError):
+    except ValueError, RecursionError, BadResourceError:
         return Answer(limit=_INVALID)
     database = next((each for each in _DATABASES if each in report["databases"]), None)
     return Answer(files, database, _LIMITS.get(str(report.get("limit")), ""))

@@ -255,7 +255,7 @@ class Reevaluation:
             return [Outcome(runs=True, preview=probed, templar=base, item_vars={})]
         try:
             items = assumptions.call(self._loop_variables, base)
-        except (AuthorError, BlockingLookup):
+        except AuthorError, BlockingLookup:
             is_skipped = self._runs_without_items(base, assumptions) is False
             return [] if is_skipped else None
         outcomes: list[Outcome] = []

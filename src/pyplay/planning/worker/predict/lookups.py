@@ -155,7 +155,7 @@ def _outcomes_in_task(call: Call) -> list[_Provisional]:
         return []
     try:
         return state.setdefault((_Provisional, key_of(call.question)), [])
-    except (UndefinedError, ValueError):  # an argument with an undefined value in it, or a cycle
+    except UndefinedError, ValueError:  # an argument with an undefined value in it, or a cycle
         return []
 
 

@@ -13,12 +13,11 @@ whose notifying task only may change.
 from __future__ import annotations
 
 import asyncio
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import loop_key
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement

@@ -87,7 +87,7 @@ def no_log_options(source: bytes) -> dict[str, bool]:
         return {}
     try:
         nodes = list(ast.walk(ast.parse(source)))
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return {}
     options: dict[str, bool] = {}
     for node in nodes:

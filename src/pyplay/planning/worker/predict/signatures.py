@@ -71,7 +71,7 @@ async def signature_of(recorder: ItemRecorder, step: Step | None, remote: TaskRe
         inputs_of_item = [item.task.resolved_action, _task_inputs(item, step, variables)]
         if step and step.verdict is not Verdict.READ and contacts_host(item.task):
             inputs_of_item += [step.scope, await _login_and_environment(recorder, remote), _code(item)]
-    except (_UnreadableError, AuthorError, BlockingLookup, OSError, RecursionError):
+    except _UnreadableError, AuthorError, BlockingLookup, OSError, RecursionError:
         return Signature(recorder.position, digest="")
     digest = hashlib.sha256(ascii([inputs_of_item, sorted(variables.values.items())]).encode()).hexdigest()
     names = {name for condition in item.task.when for name in _names_in(item, condition, bare=True)}

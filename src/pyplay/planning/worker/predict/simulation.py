@@ -11,7 +11,7 @@ works out the task's change from that state. Like every expectation, this change
 from __future__ import annotations
 
 from enum import Enum
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
@@ -29,7 +29,7 @@ class _Unknown(Enum):
     STATE = "the resource may or may not exist"
 
 
-_State: TypeAlias = "Attributes | _Unknown | None"
+type _State = Attributes | _Unknown | None
 """The attributes that are known, or None if the resource does not exist."""
 
 

@@ -90,7 +90,7 @@ class ForkServer:
             definition_count = connection.receive(deadline)
             connection.send((verb, self._file, Update.since(definition_count, self._worker)), descriptors)
             answer = connection.receive()
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             answer = OSError(errno.ESRCH, "the process that forks plugins has exited")
         if isinstance(answer, OSError):
             ours.close()

@@ -12,13 +12,13 @@ import sys
 import threading
 import time
 from contextlib import suppress
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, cast
 
 from jinja2 import TemplateError
 
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.portable import BusyClock
 from pyplay.base.source import inputs
 from pyplay.language.templating.marks import TASK_STATE

@@ -82,7 +82,7 @@ class _Server:
                     continue
                 try:
                     self._answer(key.data)
-                except (EOFError, OSError):
+                except EOFError, OSError:
                     self._disconnect(key.data)
         for branch in set(self._branches.values()):
             if not branch.is_ready():

@@ -87,6 +87,6 @@ def _duration(args: dict[str, Any]) -> tuple[float | None, str]:
     (name,) = units
     try:
         amount = int(args[name])
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise ActionFailed(f"argument '{name}' is not an integer: {args[name]!r}") from None
     return float(max(1, amount) if name == "seconds" else max(1, amount * 60)), name

@@ -147,7 +147,7 @@ def _read(path: Path, base: Path, *, outer: tuple[ConfigBlock, ...], depth: int)
         raise SshConfigError(f"{path}: includes are nested too deeply")
     try:
         lines = path.read_text("utf-8", "surrogateescape").splitlines()
-    except (FileNotFoundError, PermissionError, IsADirectoryError, NotADirectoryError):
+    except FileNotFoundError, PermissionError, IsADirectoryError, NotADirectoryError:
         return
     block = ConfigBlock("", (), outer)
     for number, line in enumerate(lines, 1):

@@ -20,7 +20,7 @@ from __future__ import annotations
 import asyncio
 import random
 import re
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.transport.connection.login.shared_state import SharedState
@@ -44,8 +44,6 @@ _CLOSED_BY_JUMP_HOST = re.compile(
     r"(?P<line>Connection (?:closed|reset) by (?!UNKNOWN)\S+ port \d+)\r?$",
     re.MULTILINE,
 )
-
-T = TypeVar("T")
 
 
 class DroppedBeforeBanner(ConnectionError):  # noqa: N818  # named like HostUnreachable
@@ -81,7 +79,7 @@ class LoginQueues:
         self._queues: dict[Hashable, _LoginQueue] = {}
         self._passed: set[Hashable] = set()  # the servers that have let a login through
 
-    async def enter(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+    async def enter[T](self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         """Call `login` and return its result. If the server drops the connection, retry a few times before giving up.
 
         `server` is a key from `first_hop`. If logins to that server are queued, this login holds up the others for at
@@ -104,7 +102,7 @@ class LoginQueues:
             await asyncio.sleep(delay * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
         return await self._login_once(server, login, seconds)
 
-    async def _login_once(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+    async def _login_once[T](self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         async def counted_login() -> T:
             async with self._shared.slot(server, MAX_STARTUPS, STARTUP_SECONDS):
                 result = await login()
@@ -114,7 +112,7 @@ class LoginQueues:
         queue = self._queues.get(server)
         return await (counted_login() if queue is None else queue.run(counted_login, seconds))
 
-    async def unless_ssh_is_needed(self, account: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+    async def unless_ssh_is_needed[T](self, account: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         """Call `login`, which uses the built-in client. Raises NeedsSsh if an earlier one to `account` has raised that.
 
         The first login to `account` runs alone, for at most `seconds`.
@@ -127,7 +125,7 @@ class LoginQueues:
             raise NeedsSsh(reason)
         return await login()
 
-    async def _first_login(self, account: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+    async def _first_login[T](self, account: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         """Call `login`, and note why the system's ssh is needed. The note is empty if it is not, or that is unknown."""
         # If the server is silent, the others must not time out one after another.
         timer = asyncio.get_running_loop().call_later(seconds, self._shared.write_note, account, "")
@@ -152,7 +150,7 @@ class _LoginQueue:
         self._position = asyncio.Semaphore()
         self.stalled = False
 
-    async def run(self, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+    async def run[T](self, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         """Wait for the earlier logins, then log in. Mark the queue as stalled if the login takes over `seconds`."""
         async with self._position:
             if not self.stalled:

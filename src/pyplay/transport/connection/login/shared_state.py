@@ -85,7 +85,7 @@ class SharedState:
         try:
             if self._descriptor is not None:
                 fcntl.lockf(self._descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, offset)
-        except (BlockingIOError, PermissionError):
+        except BlockingIOError, PermissionError:
             return False
         except OSError:
             pass  # the file system has no locks, so only this worker's logins are counted

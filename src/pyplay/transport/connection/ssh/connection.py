@@ -196,7 +196,7 @@ def is_far(connection: asyncssh.SSHClientConnection) -> bool:
         return True
     try:
         tcp_info = sock.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _TCP_INFO_SIZE)
-    except (OSError, AttributeError):
+    except OSError, AttributeError:
         return True
     return (
         len(tcp_info) < _TCP_INFO_SIZE or struct.unpack_from("I", tcp_info, _MIN_RTT_OFFSET)[0] >= SLOW_ROUND_TRIP * 1e6

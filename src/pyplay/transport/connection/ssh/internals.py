@@ -33,6 +33,6 @@ def algorithms(kind: str, *, default: bool = False) -> list[str]:
     module, supported_list, default_list = ALGORITHM_LISTS[kind]
     try:
         function = getattr(importlib.import_module(f"asyncssh.{module}"), default_list if default else supported_list)
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         raise NeedsSsh("this release of asyncssh does not tell which algorithms it supports") from None
     return [name.decode() for name in function()]

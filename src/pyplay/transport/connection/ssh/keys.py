@@ -238,7 +238,7 @@ class Agent:
         """Return the agent's keys and certificates, or none if it cannot be reached."""
         try:
             return list(await self._client.get_keys())
-        except (ValueError, OSError, asyncssh.Error):
+        except ValueError, OSError, asyncssh.Error:
             return []
 
     async def close(self) -> None:

@@ -9,7 +9,7 @@ Source: ssh_config(5), ConnectTimeout; sshd_config(5), LoginGraceTime.
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine
@@ -18,14 +18,12 @@ if TYPE_CHECKING:
 LOGIN_TIMEOUT = 60.0
 """The total time allowed for a login, in seconds."""
 
-T = TypeVar("T")
-
 
 class SlowLogin(TimeoutError):  # noqa: N818  # named like HostUnreachable
     """The host accepted the connection but the login timed out. The message names the port and the time."""
 
 
-async def await_login(login: Coroutine[Any, Any, T], keys_exchanged: Callable[[], bool], seconds: float) -> T:
+async def await_login[T](login: Coroutine[Any, Any, T], keys_exchanged: Callable[[], bool], seconds: float) -> T:
     """Await `login`, and return its result.
 
     Raises TimeoutError if, after `seconds`, the login is still running and `keys_exchanged()` is false.

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.keywords import INHERITED
 from pyplay.language.playbook.model import LoopControl
 from pyplay.language.playbook.places import search_path

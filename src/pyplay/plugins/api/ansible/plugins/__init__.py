@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.prefixes import short_name
 from pyplay.plugins.api.plugin_options import PluginOptions
 
