@@ -278,7 +278,7 @@ def run(module):
     start = time.monotonic()
     result = {"changed": False, "redirected": False, "elapsed": 0}
     try:
-        response = urls.open_url(request)
+        response = urls.open_url(request, reads_errors=True)
         status, msg = response.status, phrases.DOWNLOADED % response.headers.get("Content-Length", "unknown")
     except urls.RequestFailed as error:
         response, status, msg = error.answer, error.status, str(error)

@@ -10,6 +10,7 @@ import _imp  # the lock that `os.fork` takes too; the standard library has no pu
 import os
 import sys
 import time
+import warnings
 from contextlib import ExitStack
 from threading import RLock, get_ident
 from typing import TYPE_CHECKING
@@ -21,6 +22,9 @@ if TYPE_CHECKING:
 __all__ = ["ForkSafeLock", "fork"]
 
 _RETRY_SECONDS, _MAX_WAIT_SECONDS = 0.002, 60
+
+# With PYTHONWARNINGS=error, the warning about threads would fail a fork that has succeeded.
+warnings.filterwarnings("ignore", category=DeprecationWarning, module=__name__)
 
 
 class ForkSafeLock:

@@ -236,10 +236,10 @@ def _credentials(request: Request) -> tuple:
     return ()
 
 
-def open_url(request: Request) -> object:
+def open_url(request: Request, reads_errors: bool = False) -> object:
     """Send the request and return urllib's response: a stream with `headers` and `status`.
 
-    Raises RequestFailed.
+    Raises RequestFailed. Its answer is already closed, unless the caller `reads_errors`.
     """
     handlers = [_Redirects(request.follow), *request.handlers]
     # Only the environment names proxies: asking macOS for its own can crash a forked process.
@@ -273,6 +273,8 @@ def open_url(request: Request) -> object:
     try:
         return opener.open(urllib_request, timeout=request.timeout)
     except urllib.error.HTTPError as error:
+        if not reads_errors and error.fp is not None:
+            error.close()
         raise RequestFailed("HTTP Error %d: %s" % (error.code, error.reason), error.code, error) from error
     except urllib.error.URLError as error:
         raise RequestFailed("%s: %s" % (phrases.REQUEST_FAILED, error)) from error

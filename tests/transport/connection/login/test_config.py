@@ -387,7 +387,7 @@ def test_a_list_of_algorithms_expands_as_in_asyncssh(text: str) -> None:
 )
 def test_the_default_of_a_list_is_asyncsshs(keyword: str, offered: str) -> None:
     options = asyncssh.SSHClientConnectionOptions(config=None, x509_trusted_certs=None)
-    (first, *rest) = [name.decode() for name in dict.fromkeys(getattr(options, offered)) if b"-cert-" not in name]
+    (first, *rest) = [name.decode() for name in dict.fromkeys(getattr(options, offered)) if b"-cert" not in name]
     assert list_algorithms(keyword, None) == ()
     assert list_algorithms(keyword, f"+{first}") == (first, *rest)
     assert list_algorithms(keyword, f"-{first}") == tuple(rest)

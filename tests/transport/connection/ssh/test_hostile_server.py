@@ -11,7 +11,6 @@ import pytest
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.ssh.coalesce import CoalescingTransport
-from pyplay.transport.connection.ssh.pacing import BURST_PACKETS
 from pyplay.transport.connection.ssh.transport import SshTransport
 
 
@@ -51,7 +50,7 @@ class _OpenServer(asyncssh.SSHServer):
 
 
 def test_a_flood_of_small_packets_leaves_the_event_loop_free_and_loses_nothing() -> None:
-    packets = 4 * BURST_PACKETS
+    packets = 1024
 
     def flood(process: asyncssh.SSHServerProcess[bytes]) -> None:
         for _ in range(packets):
@@ -78,4 +77,4 @@ def test_a_flood_of_small_packets_leaves_the_event_loop_free_and_loses_nothing()
 
     sizes = asyncio.run(piece_sizes())
     assert sum(sizes) == packets
-    assert max(sizes) <= 2 * BURST_PACKETS
+    assert max(sizes) <= packets // 2

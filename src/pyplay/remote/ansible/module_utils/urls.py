@@ -220,7 +220,7 @@ class Request:
 def _send(request):
     """Return the response to a request, raising errors as the types that modules expect."""
     try:
-        response = pyplay_urls.open_url(request)
+        response = pyplay_urls.open_url(request, reads_errors=True)
     except pyplay_urls.RequestFailed as failed:
         cause = failed.__cause__
         if isinstance(cause, HTTPError):

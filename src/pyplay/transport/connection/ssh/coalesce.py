@@ -21,6 +21,7 @@ class CoalescingTransport:
         self._transport, self._limit = transport, limit
         self._pieces: list[bytes] = []
         self._loop = asyncio.get_running_loop()
+        self.pause_reading, self.resume_reading = transport.pause_reading, transport.resume_reading
 
     def write(self, data: bytes) -> None:
         """Queue `data`, to be sent in the next iteration of the event loop."""

@@ -11,9 +11,8 @@ import importlib
 from pyplay.transport.connection.login.table import NeedsSsh
 
 # Attributes of a connection
-TRANSPORT = "_transport"  # without it, a server can flood a worker with packets, or fill its memory by not reading
+TRANSPORT = "_transport"  # without it, writes are not combined, and a server that does not read can take 128 MiB
 SEND_DISCONNECT = "_send_disconnect"  # without it, a lack of common algorithms may be reported as a lost connection
-READ_HEADER, READ_BUFFERED, PACKET_LENGTH = "_recv_pkthdr", "_recv_data", "_pktlen"  # without them, nothing is paced
 RECEIVE = "data_received"  # without it, acknowledgements are delayed, which costs 40 ms per login
 
 AGENT_SIGN = "sign"  # of SSHAgentClient; without it, a host is not handed to ssh when the agent refuses to sign

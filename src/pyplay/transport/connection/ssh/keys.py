@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import copy
 import importlib.util
+import re
 import shutil
 from contextlib import suppress
 from dataclasses import field
@@ -26,7 +27,8 @@ if TYPE_CHECKING:
     from pyplay.transport.connection.login.target import SshTarget
     from pyplay.transport.connection.login.texts import AskPassphrase
 
-_PRIVATE_MARK, _CERTIFICATE_MARK = b"PRIVATE KEY", b"-cert-v01@openssh.com"
+_PRIVATE_MARK = b"PRIVATE KEY"
+_CERTIFICATE = rb"(?m)^\s*\S+-cert(?:-v01@openssh\.com)?\s"  # the post-quantum types have no version
 
 
 @dataclass(slots=True)
@@ -284,7 +286,7 @@ def read_certificate(name: str) -> asyncssh.SSHCertificate | None:
         data = Path(name).expanduser().read_bytes()
     except OSError:
         return None
-    if _CERTIFICATE_MARK not in data or _PRIVATE_MARK in data:
+    if not re.search(_CERTIFICATE, data) or _PRIVATE_MARK in data:
         return None
     try:
         return asyncssh.import_certificate(data)
@@ -305,7 +307,7 @@ def read_key_file(name: str, passphrase: str | None) -> KeyFile:
         file.problem = error.strerror or str(error)
     except (asyncssh.KeyEncryptionError, asyncssh.KeyImportError) as error:
         _explain(file, name, str(error), data, passphrase)
-    own_certificate = read_certificate(name) if _CERTIFICATE_MARK in data else None
+    own_certificate = read_certificate(name) if re.search(_CERTIFICATE, data) else None
     file.certificate = own_certificate or read_certificate(f"{name}-cert.pub")
     public = file.key or _public_key(data, path) or (file.certificate and file.certificate.key)
     if public is not None:

@@ -35,7 +35,6 @@ from pyplay.transport.connection.ssh.credentials import Credentials, LocalCreden
 from pyplay.transport.connection.ssh.failures import describe_key, explain_login, known_key_location, timeout_message
 from pyplay.transport.connection.ssh.host_keys import is_small
 from pyplay.transport.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool
-from pyplay.transport.connection.ssh.pacing import pace_small_packets
 from pyplay.transport.connection.ssh.proxy_command import ProxyCommands, closed_error, error_file, missing_program
 from pyplay.transport.connection.ssh.tcp import connect_socket
 from pyplay.transport.connection.ssh.tickets import has_gssapi, may_have_tickets
@@ -321,8 +320,6 @@ class _Client(asyncssh.SSHClient):
         self._connection = conn
         conn.set_extra_info(server_version="", send_cipher="")  # otherwise asyncssh returns the jump host's values
         transport: Any = getattr(conn, internals.TRANSPORT, None)
-        if transport is not None:
-            pace_small_packets(conn, transport)
         if isinstance(transport, asyncio.Transport):
             acknowledge_at_once(conn)
             setattr(conn, internals.TRANSPORT, CoalescingTransport(transport))
