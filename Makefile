@@ -77,10 +77,10 @@ inventory-reach: $(VENV)/.installed-dev
 		tests/parity/test_inventory_api.py tests/parity/test_cloud_inventories.py && \
 		PYTHONPATH=tests/parity $(BIN)/python -m inventories.reach $$trace --lines
 
-# The integration targets of four collections, or those in TARGETS. With CORE, a Python of pyenv, ansible-core runs them.
+# The integration targets of four collections, or those in TARGETS. With CORE=1, ansible-core runs them.
 test-collections: $(VENV)/.installed-dev
 	$(if $(PYPLAY_LAB),,LAB_DIR=$(LAB_DIR) lab/lab build)
-	PYTHONPATH=tests/parity:tests/support LAB_DIR=$(LAB_DIR) $(BIN)/python -m collection_targets $(if $(CORE),--core "$(CORE)") $(TARGETS)
+	PYTHONPATH=tests/parity:tests/support LAB_DIR=$(LAB_DIR) $(BIN)/python -m collection_targets $(if $(CORE),--core) $(TARGETS)
 
 # One test at a time, since some cut off or kill hosts that others need.
 test-hosts: $(VENV)/.installed-dev

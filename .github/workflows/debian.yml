@@ -36,7 +36,7 @@ jobs:
         with:
           fetch-depth: 0 # the number of commits rotates the samples, and the last release is installed from git
       - uses: mamba-org/setup-micromamba@v2
-      - name: Install the Pythons of hosts and of ansible-core where the lab looks for them
+      - name: Install the Pythons of hosts where the lab looks for them
         run: |
           for version in 2.7.15 3.6.15 3.7.12 3.8.18 3.9.18 3.10.13 3.11.7 3.12.1 3.13.0; do
             micromamba create -q -y -p "$HOME/.pyenv/versions/$version" -c conda-forge "python=$version"

@@ -17,6 +17,7 @@ from waiting import wait_until
 
 from pyplay.base.diagnostics.errors import WorkerError
 from pyplay.executor.zygote import Zygote, _send
+from pyplay.transport.connection.login.shared_file import open_shared_file
 
 
 @pytest.mark.long
@@ -119,6 +120,7 @@ def forbid_processes() -> None:
 
 def files() -> set[str]:
     """Return this process's open pipes and sockets. Leftovers of earlier tests may close at any time."""
+    open_shared_file()  # the first zygote would open it, for the life of the process
     found = set[str]()
     for entry in Path("/proc/self/fd").iterdir():
         with suppress(FileNotFoundError):

@@ -35,11 +35,13 @@ IS_DEBIAN_13 = os.environ.get("LAB_SUITE") == "trixie"
 def _pythons() -> list[Path]:
     """Return the interpreters to try: those of pyenv and of PYPLAY_PYTHONS (separated by colons), the oldest first.
 
-    A directory in its path says the version of each. If there are none, this Python is the only one.
+    A directory in its path says the version of each, and each minor version counts once.
+    If there are none, this Python is the only one.
     """
     found = [*Path("~/.pyenv/versions").expanduser().glob("3.*/bin/python")]
     found += [Path(word) for word in os.environ.get("PYPLAY_PYTHONS", "").split(":") if word]
-    return sorted(found, key=lambda path: int(re.findall(r"3\.(\d+)", str(path))[-1])) or [Path(sys.executable)]
+    by_version = {int(re.findall(r"3\.(\d+)", str(path))[-1]): path for path in sorted(found)}
+    return [by_version[minor] for minor in sorted(by_version)] or [Path(sys.executable)]
 
 
 PYTHONS = _pythons()

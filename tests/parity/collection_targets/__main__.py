@@ -26,15 +26,17 @@ HERE = Path(__file__).parent
 ROOT = HERE.parents[2]
 ANSIBLE, CORE = "15.0.0", "2.22.0"
 LIBRARIES = ("netaddr", "jsonschema", "xmltodict", "textfsm", "ttp", "bcrypt")  # what the collections' plugins import
+MODULE_LIBRARIES = (*LIBRARIES, "cryptography", "packaging", "passlib", "PyYAML")
+PYTHON = "{}.{}".format(*sys.version_info)  # the controller's
 PREFIX, HOST = "targets", "targets1"
-SITE = "/usr/local/lib/python3.11/dist-packages"  # of the lab's Debian, for the controller and for modules
+SITE = "/usr/local/lib/python3.11/dist-packages"  # of the lab's Debian, for modules
 PLAY = "- {{hosts: testhost, roles: [{}], vars: {{output_dir: /tmp/output, local_output_dir: /tmp/output}}}}"
 INVENTORY = "testhost ansible_connection=local ansible_python_interpreter=/usr/bin/python3"
 VARIABLES = "cryptography_package_name_python3=python3"  # the library is there, and the lab has no package of it
 
 
-def pip(*words: str | Path, python: str | Path = sys.executable) -> None:
-    subprocess.run([python, "-m", "pip", "--quiet", "--disable-pip-version-check", *words], check=True)
+def pip(*words: str | Path) -> None:
+    subprocess.run([sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", *words], check=True)
 
 
 def download(work: Path, collections: list[str]) -> None:
@@ -57,24 +59,30 @@ def download(work: Path, collections: list[str]) -> None:
     (work / top / "ansible_collections").rename(work / "ansible_collections")
 
 
-def install(work: Path, core: str | None) -> None:
-    """Install the libraries below `work`, with the checkout's pyplay, and with ansible-core for the Python `core`."""
+def install(work: Path, program: str) -> None:
+    """Install the modules' libraries below `work`, and a Python with `program`: the checkout's pyplay, or core."""
     if not (work / "site").exists():
-        pip("install", "--target", work / "site", "--python-version=3.11", "--only-binary=:all:", ROOT, *LIBRARIES)
-    shutil.rmtree(work / "site/pyplay")
-    shutil.copytree(ROOT / "src/pyplay", work / "site/pyplay")
-    shutil.copytree(ROOT / "modules", work / "site/pyplay/_modules")
-    if core and not (work / "core").exists():
-        pip("install", "--target", work / "core", f"ansible-core=={CORE}", "cryptography<51", *LIBRARIES, python=core)
+        pip("install", "--target", work / "site", "--python-version=3.11", "--only-binary=:all:", *MODULE_LIBRARIES)
+    python = work / program / "python"
+    site = python / f"lib/python{PYTHON}/site-packages"
+    if not python.exists():
+        create = ["micromamba", "create", "-qy", "-c", "conda-forge", "--relocate-prefix", "/opt/python"]
+        subprocess.run([*create, "-p", python, f"python={PYTHON}"], check=True)
+        wanted = [f"ansible-core=={CORE}", "cryptography<51"] if program == "core" else [ROOT]
+        pip("install", "--target", site, "--upgrade", *wanted, *LIBRARIES)
+    if program == "pyplay":
+        shutil.rmtree(site / "pyplay")
+        shutil.copytree(ROOT / "src/pyplay", site / "pyplay")
+        shutil.copytree(ROOT / "modules", site / "pyplay/_modules")
 
 
 class Host:
     """A fresh lab host that has the collections, and pyplay or ansible-core under Ansible's names."""
 
-    def __init__(self, work: Path, core: str | None) -> None:
+    def __init__(self, work: Path, program: str) -> None:
         self.lab = os.environ.get("PYPLAY_LAB") or str(ROOT / "lab/lab")
         config = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"), "ssh_config")
-        self.ssh, self.work, self.core = ["ssh", "-F", str(config), f"root@{HOST}"], work, core
+        self.ssh, self.work, self.program = ["ssh", "-F", str(config), f"root@{HOST}"], work, program
 
     def __enter__(self):
         subprocess.run([self.lab, "up", "1", "--prefix", PREFIX], check=True, stdout=subprocess.DEVNULL)
@@ -89,24 +97,21 @@ class Host:
         subprocess.run([self.lab, "down", HOST], check=True, stdout=subprocess.DEVNULL)
 
     def _prepare(self) -> None:
-        parts = ["ansible_collections", "site", *(["core"] if self.core else [])]
+        parts = ["ansible_collections", "site", "-C", self.program, "python"]
         with subprocess.Popen(["tar", "-C", self.work, "-c", *parts], stdout=subprocess.PIPE) as tar:
             subprocess.run([*self.ssh, "tar -C /opt -x"], stdin=tar.stdout, check=True)
-        if self.core:  # the lab has pyenv's versions in /opt/pythons
-            python = f"/opt/pythons/{Path(self.core).parents[1].name}/bin/python"
-            program = f"""printf '%s\\n' '#!{python}' 'import sys; sys.path.insert(0, "/opt/core")' > ansible-playbook
-                tail -n +2 /opt/core/bin/ansible-playbook >> ansible-playbook
-                chmod +x ansible-playbook"""
+        if self.program == "core":
+            name, module, finish = "ansible-playbook", "ansible.cli.playbook", ""
         else:
-            program = """printf '%s\\n' '#!/usr/bin/python3' 'from pyplay.cli.main import main' 'exit(main())' > pyplay
-                chmod +x pyplay
-                ./pyplay links ."""
+            name, module, finish = "pyplay", "pyplay.cli.main", "./pyplay links ."
         script = f"""set -e
             mkdir -p {Path(SITE).parent}; rm -rf {SITE}; mv /opt/site {SITE}
             cd /usr/local/bin
             ln -s /usr/bin/python3 python
             touch virtualenv.sh
-            {program}"""
+            printf '%s\\n' '#!/opt/python/bin/python3' 'from {module} import main' 'exit(main())' > {name}
+            chmod +x {name}
+            {finish}"""
         subprocess.run([*self.ssh, script], check=True, stdout=subprocess.DEVNULL)
 
     def passes(self, collection: str, target: str, seconds: int, log: Path) -> bool:
@@ -134,7 +139,7 @@ class Host:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m collection_targets", description=__doc__)
     parser.add_argument("names", nargs="*", help="collections or targets; all by default")
-    parser.add_argument("--core", metavar="PYTHON", help="run ansible-core instead, on this Python of pyenv")
+    parser.add_argument("--core", action="store_true", help="run ansible-core instead")
     parser.add_argument("--work", type=Path, default=ROOT / ".venvs/collections", help="for downloads and logs")
     parser.add_argument("--seconds", type=int, default=600, help="the time limit of each target")
     options = parser.parse_args()
@@ -149,12 +154,13 @@ def main() -> int:
         parser.error(f"not in targets.yml: {', '.join(sorted(unknown))}")
     if SEED:  # so that searches whose time runs out try different targets
         random.Random(SEED).shuffle(chosen)
-    logs = options.work / "logs" / ("core" if options.core else "pyplay")
+    program = "core" if options.core else "pyplay"
+    logs = options.work / "logs" / program
     logs.mkdir(parents=True, exist_ok=True)
     download(options.work, list(expected))
-    install(options.work, options.core)
+    install(options.work, program)
     counts = Counter()
-    with Host(options.work, options.core) as host:
+    with Host(options.work, program) as host:
         for collection, target, outcome in chosen:
             if is_time_up():
                 counts["not run in the time of the search"] += 1

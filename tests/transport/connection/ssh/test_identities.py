@@ -17,6 +17,7 @@ from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.open import Connector
 from pyplay.transport.connection.ssh import internals
+from pyplay.transport.connection.ssh.keys import read_certificate
 
 pytestmark = pytest.mark.skipif(not shutil.which("ssh-agent"), reason="needs OpenSSH's client")
 
@@ -161,6 +162,15 @@ def test_a_default_identity_in_the_agent_brings_its_certificate(site, monkeypatc
             assert await site.log_in() == "built in"
 
     drive(go())
+
+
+@pytest.mark.parametrize("kind", ["ssh-ed25519", "ssh-mldsa44-ed25519"])
+def test_a_certificate_is_recognised_by_its_type_and_not_by_its_comment(tmp_path, kind):
+    key = asyncssh.generate_private_key(kind, comment="web-cert for me")
+    key.write_public_key(tmp_path / "key")
+    key.generate_user_certificate(key, "me").write_certificate(tmp_path / "certificate")
+    assert read_certificate(str(tmp_path / "key")) is None
+    assert read_certificate(str(tmp_path / "certificate")).key.public_data == key.public_data
 
 
 def test_a_key_file_from_the_inventory_is_not_split(site):

@@ -91,8 +91,7 @@ def _prepared(url: str, options: Request) -> HostRequest:
 def _failure(url: str, error: Exception) -> LookupFailed:
     cause = error.__cause__
     if isinstance(cause, urllib.error.HTTPError):
-        with cause:
-            return LookupFailed(f"lookup 'url': {url} returned {cause.code} {cause.reason}")
+        return LookupFailed(f"lookup 'url': {url} returned {cause.code} {cause.reason}")
     if isinstance(cause, urllib.error.URLError):
         return LookupFailed(f"lookup 'url': {url}: {cause.reason}", help=_certificate_help(cause.reason))
     return LookupFailed(f"lookup 'url': {url}: {error}")
