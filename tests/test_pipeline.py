@@ -9,11 +9,13 @@ import signal
 import socket
 import subprocess
 import sys
+from importlib.metadata import metadata
 from pathlib import Path
 
 import pytest
 import yaml
 from guides import BLOCK
+from packaging.specifiers import SpecifierSet
 from waiting import wait_until
 
 from pyplay.base.source.vault import VaultSecret, encrypt
@@ -106,7 +108,9 @@ class Forge:
             condition = step.get("if", "True")
             if not evaluate(condition, context) or (failed and "cancelled()" not in condition):
                 continue
-            if "uses" in step:
+            if step.get("uses", "").startswith("actions/setup-python@"):
+                assert step["with"]["python-version"] in SpecifierSet(metadata("pyplay")["Requires-Python"])
+            elif "uses" in step:
                 self._upload(expanded(step["with"], context))
             elif code := self._shell(step, environ | expanded(step.get("env", {}), context), while_applying):
                 failed[step["name"]] = code
