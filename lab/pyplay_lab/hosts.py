@@ -75,6 +75,8 @@ def define(name: str, number: int | None, files: dict[str, str]) -> None:
         lib = upper / "usr/lib/x86_64-linux-gnu"
         lib.mkdir(parents=True)
         for library in versions.glob("*/lib/libpython*.so.*"):
+            if library.parents[1].is_symlink():  # another name of a version, or one that the host cannot see
+                continue
             (lib / library.name).symlink_to(Path("/opt/pythons") / library.relative_to(versions))
     if number is not None:
         write(host / "index", f"{number}\n")
