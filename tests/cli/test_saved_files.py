@@ -58,6 +58,7 @@ def test_lookups_modules_and_vault_files(pyplay):
     vault_copies = [name for name in tasks if name.startswith("copy")]
     results, _ = run_tasks(pyplay, tasks, "--vault-password-file", "pw")
     assert "5.csv:2:4: the file is not UTF-8 text" in results.pop("csv5")["msg"]
+    assert "Non-UTF-8 code starting with '\\xe9' on line 4" in results.pop("python5")["msg"]  # from the host's Python
     assert [(pyplay.root / f"{name[4:]}.plain").read_text() for name in vault_copies] == ["the secret"] * 5
     values = {
         name: result.get("city") or result.get("msg") or result["ansible_facts"]["city"]

@@ -14,10 +14,10 @@ import importlib
 import json
 import os
 import random
-import select
 import shutil
 import signal
 import sys
+import time
 from collections import Counter
 from contextlib import closing, suppress
 from pathlib import Path
@@ -95,12 +95,11 @@ def has_locks() -> bool:
 def kill(host: Path, victim: str, chance: random.Random) -> None:
     """Apply the plan, and kill `victim` shortly after a random task has done its work, or before the first."""
     pid, moment = start("apply", "saved.plan"), chance.randrange(-2, len(NAMES))
-    ended = os.pidfd_open(pid)
     while not (is_done(host / NAMES[moment]) if moment >= 0 else has_locks()):
-        if select.select([ended], [], [], 0.001)[0]:
+        if os.waitid(os.P_PID, pid, os.WEXITED | os.WNOHANG | os.WNOWAIT):
             break
-    select.select([ended], [], [], chance.random() * (0.003 if moment >= 0 else 0.1))
-    os.close(ended)
+        time.sleep(0.001)
+    time.sleep(chance.random() * (0.003 if moment >= 0 else 0.1))
     for each, depth in descendants(pid):  # controller, zygote, worker, Runner
         if {"controller": depth == 0, "worker": depth == 2, "runner": depth > 2, "all": True}[victim]:
             with suppress(ProcessLookupError):

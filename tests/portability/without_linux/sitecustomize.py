@@ -4,6 +4,7 @@ A forked process that asks for the system's proxies or resolves a name aborts, a
 """
 
 import _socket
+import ctypes
 import errno
 import os
 import posix
@@ -53,7 +54,7 @@ def watch(event, arguments):
 
 
 sys.addaudithook(watch)
-sys.modules["ctypes.macholib.dyld"] = dyld = types.ModuleType("dyld")  # Debian's Python has none
-dyld.dyld_find = lambda name: (_ for _ in ()).throw(ValueError(name))
+sys.modules["ctypes.util"] = ctypes.util = types.ModuleType("util")  # the real one would load Apple's symbols
+ctypes.util.find_library = lambda _: None
 sys.modules["_scproxy"] = scproxy = types.ModuleType("_scproxy")
 scproxy._get_proxies = scproxy._get_proxy_settings = lambda: abort_in_a_fork() or {}

@@ -284,6 +284,12 @@ def test_a_source_for_another_python_is_left_to_the_host(tmp_path: Path) -> None
     assert (module.style, module.parts) == ("python", ())
 
 
+def test_a_comment_that_is_not_utf_8_hides_no_import(tmp_path: Path) -> None:
+    clean = built(tmp_path, OURS)
+    (tmp_path / "odd.py").write_bytes(OURS.encode() + b"# r\xe9seau\n")
+    assert [part.name for part in builder(tmp_path).build("odd").parts] == [part.name for part in clean.parts] != []
+
+
 def test_a_module_is_built_once() -> None:
     one = builder()
     assert one.build("ping") is one.build("ansible.builtin.ping")

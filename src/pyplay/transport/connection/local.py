@@ -287,5 +287,7 @@ async def _wait_for_exit(child: subprocess.Popen[bytes]) -> None:
             finally:
                 loop.remove_reader(descriptor)
                 os.close(descriptor)
-    while child.poll() is None:  # noqa: ASYNC110  # without pidfd there is no event to wait for
-        await asyncio.sleep(0.02)
+    pause = 0.001  # a child usually exits just after it has closed its output
+    while child.poll() is None:
+        await asyncio.sleep(pause)
+        pause = min(2 * pause, 0.02)

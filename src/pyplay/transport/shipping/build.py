@@ -411,7 +411,7 @@ def _file_name(file: ModuleFile) -> str:
 
 def _read_third_party(file: ModuleFile, source: bytes) -> tuple[Part, list[Import], dict[str, Any] | None]:
     """Return the main part, the imports and the OPTIONS of a third-party module. Raises SyntaxError, ValueError."""
-    tree = ast.parse(source)
+    tree = ast.parse(source.decode(errors="replace"))  # the host's Python may accept a comment that is not UTF-8
     return Part.of("__main__", _file_name(file), source), find_imports(tree, file.package), find_options(tree)
 
 

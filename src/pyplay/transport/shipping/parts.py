@@ -105,7 +105,7 @@ class PartLibrary:
                 imports = part.prepared.imports
             else:
                 package = part.name if part.package else part.name.rpartition(".")[0]
-                imports = find_imports(ast.parse(part.source), package)
+                imports = find_imports(ast.parse(part.source.decode("utf-8-sig", "replace")), package)
             self._imports[part.name] = imports
         return imports
 
