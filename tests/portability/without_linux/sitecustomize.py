@@ -32,6 +32,7 @@ for modules, prefixes in LINUX_ONLY.items():
                 module.__all__.remove(name)
 
 sys.platform = "darwin"
+os.process_cpu_count = os.cpu_count
 posix._fcopyfile = lambda *_: (_ for _ in ()).throw(OSError(errno.ENOTSUP, "not supported"))
 KERNEL = os.uname_result(("Darwin", os.uname().nodename, "23.5.0", "Darwin Kernel Version 23.5.0", "arm64"))
 os.uname = lambda: KERNEL
