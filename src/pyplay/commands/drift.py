@@ -25,7 +25,7 @@ from pyplay.run.fleet import drifted_hosts
 from pyplay.run.status_notes import of_drift
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.removal.execute.remover import Remover
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
+def masked_drift(project: Project, *, accepted: Sequence[str] | None, diffs: bool) -> dict[str, Any]:
     """Return the drift of the project's hosts, as `DriftCheck.for_display` does. Raises AuthorError."""
     with closing(open_ledger(project)) as ledger:
         project.check_limit()
@@ -49,12 +49,12 @@ def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, A
             project.warn(replace(problem, severity=Severity.WARNING))
         with locks_of(project, ledger, "drift --accept") as locks:
             names = {scope_lock(scope) for scopes in check.scopes.values() for scope in scopes}
-            if accepts:
+            if accepted is not None:
                 locks.take(names)
             elif busy := conflicting_locks(names, locks_of_others(ledger)):
                 hint = "that command's changes may be reported as drift"
                 project.warn(Diagnostic("ledger-locked", describe(busy), help=hint, severity=Severity.WARNING))
-            return check.for_display(accepts=accepts, diffs=diffs)
+            return check.for_display(accepted=accepted, diffs=diffs)
 
 
 def read_after_removals(remover: Remover, stack: str) -> None:

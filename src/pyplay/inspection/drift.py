@@ -11,29 +11,36 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.inspection.acceptance import Acceptance
 from pyplay.inspection.baseline_update import BaselineUpdate, headers_of
-from pyplay.inspection.comparing import compare, with_drift_accepted
+from pyplay.inspection.causes import PackageCauses, RegularRuns
+from pyplay.inspection.comparing import Comparison, compare, with_drift_accepted
 from pyplay.inspection.drift_report import MachineReport, document_of, masked
+from pyplay.inspection.finding_report import FindingReport
+from pyplay.inspection.findings import Compared, grouped, take_side_effects, without_declared
 from pyplay.inspection.machine_state import MachineState
 from pyplay.inspection.observed import observed_by_machine
 from pyplay.inspection.readers import DriftReaders
-from pyplay.inspection.scanning import Scanner
+from pyplay.inspection.run_times import RunTimes
+from pyplay.inspection.scanning import Scanner, becomes_root, login_route
 from pyplay.inspection.state_reader import Baseline, StateReader, deciding_claim
-from pyplay.inspection.unmanaged import describe_changes
 from pyplay.ledger.documents import OBSERVED
 from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.host_records import Edit, edit_records, no_longer_rebuilt, read_records
 from pyplay.ledger.model import CONTROLLER, SECRET_TEXT, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
-from pyplay.ledger.prefetch import GROUP_SIZE, prefetched, with_blobs
+from pyplay.ledger.prefetch import GROUP_SIZE, each_scope, prefetched, with_blobs
 from pyplay.ledger.readings import manifest_digests
 from pyplay.ledger.selection import Entries, Selection
 from pyplay.ledger.writer import Writer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.executor.zygote import Zygote
+    from pyplay.inspection.causes import Upgrade
+    from pyplay.inspection.findings import Finding
     from pyplay.ledger.host_records import CommandPath, HostRecord
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -76,6 +83,7 @@ class DriftCheck:
         self.scopes = {machine: [] for machine in applied if self._headers.get(machine)} | self.scopes
         self._reports: dict[str, MachineReport] = {}
         self._given_up: set[Key] = set()
+        self._acceptance = Acceptance(None)
 
     def _assign(self, scope: str) -> None:
         """Decide which machines read `scope`, if it belongs to the hosts."""
@@ -95,14 +103,18 @@ class DriftCheck:
         """Whether the ledger has nothing to check."""
         return not (self.scopes or any(record.rebuilt_since for record in self._records))
 
-    def for_display(self, *, accepts: bool, diffs: bool) -> dict[str, Any]:
+    def for_display(self, *, accepted: Sequence[str] | None, diffs: bool) -> dict[str, Any]:
         """Check the hosts, and return the data that `drift --json` prints, with secrets masked.
 
-        With `accepts`, also write the drift to the ledger. With `diffs`, an edited file has a `diff`.
+        What the patterns `accepted` select is written to the ledger (see `Acceptance`). With `diffs`, an edited file
+        has a `diff`.
         """
         project = self._project
-        self._check(self._scanners(), accepts=accepts, diffs=diffs, zygote=project.caller.zygote)
-        document = document_of(self._reports, accepted=accepts)
+        acceptance = self._acceptance = Acceptance(accepted)
+        self._check(self._scanners(), diffs=diffs, zygote=project.caller.zygote)
+        document = document_of(self._reports, accepted=acceptance.takes_all)
+        if accepted:
+            document["unmatched"] = [project.secrets.mask(pattern) for pattern in acceptance.unmatched]
         # A host that the inventory lacks may have been retired. Only a whole inventory of these machines can say so.
         is_related = project.options.limit or not project.inventory.hosts.keys().isdisjoint(self._reports)
         if self._not_in_inventory and not (is_related and all(project.inventory.parsed.values())):
@@ -113,19 +125,24 @@ class DriftCheck:
 
     def for_status(self) -> dict[str, Any]:
         """Check the hosts after another command, and return the same data for counting. Secrets are not masked."""
-        self._check({}, accepts=False, diffs=False, zygote=None)
+        self._check({}, diffs=False, zygote=None)
         return document_of(self._reports, accepted=False)
 
     def _scanners(self) -> dict[str, Scanner]:
         """Return the scanners by machine. One without a route takes that of the machine's resources."""
         settings = self._project.settings
-        return {
-            machine: Scanner.of(settings, header.route if header else {})
-            for machine, header in self._headers.items()
-            if header or machine != CONTROLLER
-        }
+        headers = {name: header for name, header in self._headers.items() if header or name != CONTROLLER}
+        routes: dict[str, JsonObject] = {name: header.route if header else {} for name, header in headers.items()}
+        # Another playbook may have taken the baseline as root.
+        of_root = [name for name, route in routes.items() if self._stack is not None and route.get("ansible_become")]
+        for machine, view in each_scope(self._ledger, of_root, Entries.WITHOUT_MEMBERS):
+            claims = (claim for entry in view.entries_without_members(machine).values() for claim in entry.claims)
+            if not any(becomes_root(claim.route) for claim in claims if claim.stack == self._stack):
+                routes[machine] = login_route(routes[machine])
+        watched = {name: header.watched for name, header in headers.items() if header}
+        return {name: Scanner.of(settings, route, watched.get(name, ())) for name, route in routes.items()}
 
-    def _check(self, scanners: Mapping[str, Scanner], *, accepts: bool, diffs: bool, zygote: Zygote | None) -> None:
+    def _check(self, scanners: Mapping[str, Scanner], *, diffs: bool, zygote: Zygote | None) -> None:
         ledger = self._ledger
         size = self._project.settings.max_diff_size if diffs else None
         readers = DriftReaders(ledger, self._stack, self._hosts)
@@ -139,46 +156,95 @@ class DriftCheck:
 
         def add_answer(machine: str, answer: MachineState | DirectCallFailure) -> None:
             unreported[machine] = answer
-            if accepts or len(unreported) >= GROUP_SIZE:  # after a write, a view would read all its scopes again
-                self._add_reports(unreported, accepts=accepts)
+            # After a write, a view would read all its scopes again.
+            if self._acceptance.is_requested or len(unreported) >= GROUP_SIZE:
+                self._add_reports(unreported)
                 unreported.clear()
 
         answers = call_hosts(self._project, ledger, calls, on_answer=add_answer, zygote=zygote)
-        self._add_reports({name: answers[name] for name in answers if name not in self._reports}, accepts=accepts)
+        self._add_reports({name: answers[name] for name in answers if name not in self._reports})
         self._add_stacks()
         for record in self._records:
-            self._add_unreadable(record, accepts=accepts)
+            self._add_unreadable(record)
 
-    def _add_reports(self, answers: _Answers, *, accepts: bool) -> None:
+    def _add_reports(self, answers: _Answers) -> None:
         """Make the reports on `answers`, whose rows are read from the ledger together."""
         ledger = self._ledger
         states = [answer for answer in answers.values() if isinstance(answer, MachineState)]
         self._note_secret_files(states)  # before accepting replaces the digests of the layouts
         trees = ledger.find([key for state in states for key in state.trees]).values()
-        changed = [state.machine for state in states if state.changed_files]
+        changed = [state.machine for state in states if state.evidence.changes]
         scopes = {scope for machine in answers for scope in self.scopes[machine]}.union(changed)
         selection = Selection(scopes, Entries.WITHOUT_MEMBERS, documents={(OBSERVED, machine) for machine in changed})
         view = with_blobs(prefetched(ledger, selection), manifest_digests(trees))
-        for machine, answer in answers.items():
-            report = self._reports[machine] = MachineReport()
-            if isinstance(answer, DirectCallFailure):
-                report.status = "unreachable" if answer.unreachable else "failed"
-                report.reason = answer.reason
-                continue
-            self._compare_entries(view, answer, report, accepts=accepts)
-            report.add_other_findings(answer, accepts=accepts)
-            if answer.changed_files:
-                recorded = view.entries_without_members(machine).values()
-                entries = [entry for entry in recorded if entry.key not in self._given_up]
-                observed = ObservedFiles(view, machine).files
-                report.add_unmanaged(*describe_changes(answer.changed_files, entries, report.drifted_files, observed))
-            if accepts:
-                scans = {machine: answer.scan} if answer.scan else {}
-                list(BaselineUpdate(self._project.settings, ledger).record(scans, accepts_all=True))
-                self._forget_drifted_paths(answer)
-            answer.scan = None
-            for results in (answer.observed, answer.versions, answer.differences, answer.trees):
-                results.clear()  # saves memory: all answers are held until the last one arrives
+        with RunTimes(self._project.settings) as history:
+            for machine, answer in answers.items():
+                report = self._reports[machine] = MachineReport()
+                if isinstance(answer, DirectCallFailure):
+                    report.status = "unreachable" if answer.unreachable else "failed"
+                    report.reason = answer.reason
+                    continue
+                self._add_state(view, history, answer, report)
+                answer.forget_details()  # saves memory: all answers are held until the last one arrives
+
+    def _add_state(self, view: Ledger, history: RunTimes, answer: MachineState, report: MachineReport) -> None:
+        """Add to `report` what has changed on one machine, and accept what the user has selected."""
+        machine, acceptance = answer.machine, self._acceptance
+        compared = self._compare_entries(view, answer)
+        drifted = [each for each in compared if each.comparison.has_drifted]
+        findings, upgrades, describer = self._explain(view, history, answer, drifted)
+        accepted = acceptance.select(drifted, findings, upgrades, answer.commands)
+        if not acceptance.takes_all:  # the report is about what remains
+            report.accepted = [each.entry.label for each in accepted.resources]
+            report.accepted += [*map(describer.shown, accepted.names), *(each.path for each in accepted.command_paths)]
+            findings, upgrades = accepted.other_findings, accepted.other_upgrades
+            answer.commands |= dict.fromkeys(accepted.command_paths, True)
+        settled = () if acceptance.takes_all else {each.entry.key for each in accepted.resources}
+        for each in compared:
+            comparison = Comparison() if each.entry.key in settled else each.comparison
+            report.add_entry(each.entry, comparison, answer.diffs.get(each.entry.key, {}), each.run)
+        report.add_other_findings(answer, self._project.settings, accepts_all=acceptance.takes_all)
+        if findings or upgrades:
+            report.add_unmanaged(describer.findings(findings), list(map(describer.upgrade, upgrades)))
+        for finding in findings:
+            report.add_run(finding.run)
+
+        self._accept_resources(view, answer, accepted.resources)
+        self._forget_paths(accepted.command_paths)
+        baselines = BaselineUpdate(self._project.settings, self._ledger)
+        if answer.scan and acceptance.takes_all:
+            list(baselines.record({machine: answer.scan}, accepts_all=True))
+        elif answer.scan and accepted.changes:
+            baselines.accept(machine, answer.scan, accepted.changes)
+
+    def _explain(
+        self, view: Ledger, history: RunTimes, answer: MachineState, drifted: Sequence[Compared]
+    ) -> tuple[list[Finding], list[Upgrade], FindingReport]:
+        """Put each change of a machine under its cause. Return what no resource or recorded run explains."""
+        machine, evidence = answer.machine, answer.evidence
+        recorded = view.entries_without_members(machine).values() if evidence.changes else ()
+        entries = [entry for entry in recorded if entry.is_named and entry.key not in self._given_up]
+        hosts = {machine}
+        if machine == CONTROLLER:  # a host with a local connection has its own name in the history
+            known = (*entries, *(each.entry for each in drifted))
+            hosts.update(claim.host for entry in known for claim in entry.claims)
+        command_paths = {each.path for each, is_done in answer.commands.items() if is_done is False}
+        changes = [change for change in evidence.changes if change.name not in command_paths]
+        if changes and (header := self._headers.get(machine)) and header.open_run:
+            open_run = history.with_end(header.open_run, hosts)
+            changes = [change for change in changes if not open_run.has_changed(change.name, change.time)]
+        own_drifted = [each for each in drifted if each.entry.key.scope == machine]
+        packages = PackageCauses(evidence)
+        undeclared = without_declared(take_side_effects(changes, own_drifted), entries)
+        findings = packages.remaining(grouped(undeclared), own_drifted, entries)
+        if answer.scan is not None:
+            runs = RegularRuns(self._ledger, history, hosts, answer.scan.skew)
+            for finding in findings:
+                finding.run = runs.of_finding(finding)
+            for resource in own_drifted:
+                resource.run = runs.of_resource(resource, evidence)
+        observed = ObservedFiles(view, machine).files if evidence.changes else {}
+        return findings, packages.upgrades, FindingReport(entries, observed, evidence.packaged)
 
     def _note_secret_files(self, states: Collection[MachineState]) -> None:
         """Learn from the ledger what the diffs in `states` may show."""
@@ -190,13 +256,12 @@ class DriftCheck:
                 files.add_public(diffs[key].get("before", ""))
         files.add_old_secrets(self._ledger)
 
-    def _compare_entries(self, view: Ledger, answer: MachineState, report: MachineReport, *, accepts: bool) -> None:
-        """Add to `report` how the entries differ from `answer`. If `accepts` is true, also update them."""
+    def _compare_entries(self, view: Ledger, answer: MachineState) -> list[Compared]:
+        """Return how each entry differs from `answer`, if at all. Those that no task wants any more are left out."""
         scopes = [scope for scope in self.scopes[answer.machine] if scope != answer.machine or not answer.is_replaced]
         recorded = (entry for scope in scopes for entry in view.entries_without_members(scope).values())
         entries = (entry for entry in recorded if entry.key in answer.versions)
-        transaction = Transaction(durable=True)
-        writer = Writer(view, "")
+        compared: list[Compared] = []
         for entry in sorted(entries, key=lambda entry: entry.shown):
             comparison = compare(view, entry, answer)
             # Only a task can want a resource to exist, to be absent, or to have what a repeated call would give it.
@@ -204,20 +269,25 @@ class DriftCheck:
             if comparison.has_drifted and self._is_given_up(view, entry, needs_task):
                 self._given_up.add(entry.key)
                 continue
-            report.add_entry(entry, comparison, answer.diffs.get(entry.key, {}))
-            if comparison.has_drifted:
-                tree = answer.trees.get(entry.key)
-                report.drifted_files.update((entry.key.id.file, *(tree.states if tree else ())))
-            if comparison.has_drifted and accepts:
-                user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
-                accepted = with_drift_accepted(view, entry, answer, comparison, transaction)
-                transaction.put.append(writer.with_note_of_user(user, entry, accepted, transaction, changes=False))
-        if accepts:
-            view.write(transaction)
+            tree = answer.trees.get(entry.key)
+            compared.append(Compared(entry, comparison, [entry.key.id.file, *(tree.states if tree else ())]))
+        return compared
 
-    def _forget_drifted_paths(self, answer: MachineState) -> None:
-        """Stop checking the paths in `answer` that no longer make their commands unnecessary."""
-        drifted = {path for path, is_done in answer.commands.items() if is_done is False}
+    def _accept_resources(self, view: Ledger, answer: MachineState, resources: Sequence[Compared]) -> None:
+        """Update the entries of `resources` to the state in `answer`."""
+        if not resources:
+            return
+        transaction = Transaction(durable=True)
+        writer = Writer(view, "")
+        for resource in resources:
+            entry = resource.entry
+            user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
+            accepted = with_drift_accepted(view, entry, answer, resource.comparison, transaction)
+            transaction.put.append(writer.with_note_of_user(user, entry, accepted, transaction, changes=False))
+        view.write(transaction)
+
+    def _forget_paths(self, drifted: Collection[CommandPath]) -> None:
+        """Stop checking paths that no longer make their commands unnecessary."""
 
         def without_drifted(record: HostRecord) -> HostRecord:
             return record._replace(command_paths=tuple(path for path in record.command_paths if path not in drifted))
@@ -235,9 +305,9 @@ class DriftCheck:
         for machine, report in self._reports.items():
             report.stacks.update(path.stack for path in self._command_paths[machine])
 
-    def _add_unreadable(self, record: HostRecord, *, accepts: bool) -> None:
+    def _add_unreadable(self, record: HostRecord) -> None:
         """Report what `record` says about things that cannot be read: a stack that its host lacks, and copied trees."""
         if record.rebuilt_since or record.trees:
             self._reports.setdefault(record.host, MachineReport()).add_record(record)
-        if record.rebuilt_since and accepts:
+        if record.rebuilt_since and self._acceptance.takes_all:
             edit_records(self._ledger, record.stack, no_longer_rebuilt([record.host]))

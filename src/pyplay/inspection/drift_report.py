@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.inspection.watch_settings import unmatchable_patterns, unwatchable_paths, watched_roots
 from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.model import CONTROLLER, Key
 from pyplay.ledger.readings import expected_state
@@ -20,8 +21,10 @@ from pyplay.report.masking import mask_value
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
+    from pyplay.base.config.settings import Settings
     from pyplay.inspection.comparing import Comparison
     from pyplay.inspection.machine_state import MachineState
+    from pyplay.inspection.run_times import Visit
     from pyplay.ledger.host_records import HostRecord
     from pyplay.ledger.model import LedgerEntry
     from pyplay.run.project import Project
@@ -35,6 +38,8 @@ _REPLACED = (
 )
 _REBUILT = "the host was rebuilt, and this stack has not been applied since"
 _NO_BASELINE = "unmanaged changes are not checked until an apply or `pyplay drift --accept` records a baseline"
+_NO_ITEMS = "accounts, keys and packages are not all compared until an apply or `pyplay drift --accept` records them"
+_MASKED_IN_FULL = ("from_packages", "upgrades", "watched", "unwatched", "warnings", "runs", "accepted")
 _COPIED_TREE = "rsync copied these files from another machine; run `pyplay plan` to check them"
 
 
@@ -49,14 +54,18 @@ class MachineReport:
         self._drifted: list[_Resource] = []
         self._not_probed: list[_Resource] = []
         self._notes: list[_Resource] = []
-        self.drifted_files: set[str] = set()
+        self.accepted: list[str] = []  # the names of what `--accept PATH` has accepted
+        self._runs: dict[str, _Resource] = {}  # by id
         self._watched: dict[str, Any] = {}  # the keys about the watched directories
 
-    def add_entry(self, entry: LedgerEntry, comparison: Comparison, diff: Mapping[str, Any]) -> None:
+    def add_entry(
+        self, entry: LedgerEntry, comparison: Comparison, diff: Mapping[str, Any], run: Visit | None = None
+    ) -> None:
         """Add a resource. `diff` is unformatted, and empty unless the resource is an edited file."""
         if comparison.has_drifted:
-            drift = _describe_drift(entry, comparison) | {"diff": diff}
+            drift = _describe_drift(entry, comparison) | {"diff": diff, "run": run and run.id}
             self._drifted.append(_describe_entry(entry) | drift | {"managed_by": _manager(entry, comparison.names)})
+            self.add_run(run)
         elif comparison.not_probed:
             self._not_probed.append(_describe_entry(entry) | comparison.not_probed._asdict())
         else:
@@ -64,8 +73,13 @@ class MachineReport:
         if comparison.note:
             self._notes.append(_describe_entry(entry) | {"reason": comparison.note})
 
-    def add_other_findings(self, answer: MachineState, *, accepts: bool) -> None:
-        """Add all of `answer` but its entries and its changed files."""
+    def add_run(self, run: Visit | None) -> None:
+        """Add the regular run that a change refers to."""
+        if run is not None:
+            self._runs[run.id] = {"id": run.id, "user": run.user, "playbooks": run.playbooks}
+
+    def add_other_findings(self, answer: MachineState, settings: Settings, *, accepts_all: bool) -> None:
+        """Add all of `answer` but its entries and its changes."""
         if answer.is_replaced:
             self.status, self.reason = "replaced", _REPLACED
         for path, is_done in answer.commands.items():
@@ -76,17 +90,31 @@ class MachineReport:
                 self._unchanged += 1
             elif is_done is False:
                 reason = f"this path is the task's `{path.option}` argument, so the command would run again"
-                self.drifted_files.add(path.path)
                 self._add_without_attributes(resource, "gone" if path.option == "creates" else "appeared", reason)
             else:
                 self._not_probed.append(resource | is_done._asdict())
         if answer.scan or answer.unwatched:
-            problems = [*answer.unwatched, *(() if answer.has_baseline or accepts else [_NO_BASELINE])]
-            self._watched = {"unmanaged": [], "from_packages": [], "unwatched": problems, "warnings": answer.warnings}
+            self._add_watched(answer, settings, () if accepts_all else answer.new_roots)
 
-    def add_unmanaged(self, changes: Sequence[_Resource], packaged: Sequence[str]) -> None:
-        """Add the unmanaged `changes`, and the changed files that are as packages have installed them."""
-        self._watched |= {"unmanaged": changes, "from_packages": packaged}
+    def _add_watched(self, answer: MachineState, settings: Settings, new_roots: Sequence[str]) -> None:
+        problems, warnings, watched = [*answer.unwatched], list[str](), list[str]()
+        if any(root.startswith("/") for root in new_roots):
+            problems.append(_NO_BASELINE)
+        elif new_roots:  # an earlier release took the baseline, so their files are compared instead
+            warnings.append(_NO_ITEMS)
+        if contents := answer.contents:
+            warnings += unwatchable_paths(settings, contents.manifest, contents.missing)
+            warnings += unmatchable_patterns(settings, contents.manifest)
+            watched = watched_roots(settings, contents.manifest)
+        self._watched = {"watched": watched, "unwatched": problems, "warnings": warnings}
+        self.add_unmanaged([], [])
+
+    def add_unmanaged(self, changes: Sequence[_Resource], upgrades: Sequence[_Resource]) -> None:
+        """Add the unmanaged `changes`, and the `upgrades` of packages. A note that a change repeats is dropped."""
+        packaged = [path for upgrade in upgrades for path in upgrade["files"]]
+        self._watched |= {"unmanaged": changes, "upgrades": upgrades, "from_packages": packaged}
+        regrouped = {change["path"] for change in changes if "groups" in change["attributes"]}
+        self._notes = [note for note in self._notes if f"{note['kind']}:{note['id']}" not in regrouped]
 
     def add_record(self, record: HostRecord) -> None:
         """Add that a rebuilt host lacks the stack of `record`, and the trees that were copied to the host."""
@@ -100,7 +128,7 @@ class MachineReport:
 
     def _add_without_attributes(self, resource: _Resource, drift: str, reason: str) -> None:
         details: _Resource = {"drift": drift, "attributes": [], "reason": reason, "diff": {}, "managed_by": None}
-        self._drifted.append(resource | details)
+        self._drifted.append(resource | details | {"run": None})
 
     def as_json(self) -> dict[str, Any]:
         """Return the machine's part of the document."""
@@ -112,6 +140,8 @@ class MachineReport:
             "not_probed": self._not_probed,
             **({"notes": self._notes} if self._notes else {}),
             **self._watched,
+            **({"runs": [*self._runs.values()]} if self._runs else {}),
+            **({"accepted": self.accepted} if self.accepted else {}),
             "stacks": sorted(self.stacks),
         }
 
@@ -187,8 +217,10 @@ def masked(project: Project, document: dict[str, Any]) -> dict[str, Any]:
             if "reason" in resource:
                 resource["reason"] = hide(resource["reason"])
         for change in host_report.get("unmanaged", ()):
-            change.update({name: hide(change[name]) for name in ("path", "written_by", "beside")})
-        for name in host_report.keys() & {"from_packages", "unwatched", "warnings"}:
+            change.update(
+                {name: hide(change[name]) for name in ("path", "summary", "side_effects", "written_by", "beside")}
+            )
+        for name in host_report.keys() & _MASKED_IN_FULL:
             host_report[name] = hide(host_report[name])
         for resource in host_report["drifted"]:
             resource["diff"] = _shown_diff(project, ResourceId(resource["kind"], resource["id"]), resource["diff"])

@@ -6,13 +6,13 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.inspection.unmanaged import Evidence
 
 if TYPE_CHECKING:
     from pyplay.inspection.differences import Difference
     from pyplay.inspection.prober import NotProbed
-    from pyplay.inspection.scanning import Scan
+    from pyplay.inspection.scanning import Contents, Scan
     from pyplay.inspection.trees import TreeState
-    from pyplay.inspection.unmanaged import FileChange
     from pyplay.ledger.host_records import CommandPath
     from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Attributes
@@ -35,10 +35,10 @@ class MachineState:
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
         commands: For each path in `creates` or `removes`, whether it makes its command unnecessary.
         scan: The state of the watched directories, if they were read.
-        has_baseline: Whether the ledger has a baseline of all those directories.
-        changed_files: How they differ from that baseline.
-        unwatched: Why some of them could not be read.
-        warnings: The mistakes in the list of those directories.
+        contents: For drift, what the scan says about those directories themselves, without their members.
+        new_roots: The directories and the prefixes of items that the scan has, but the baseline lacks.
+        evidence: How the scan differs from the baseline.
+        unwatched: Why some directories or items could not be read.
     """
 
     machine: str
@@ -52,7 +52,13 @@ class MachineState:
     diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
     commands: dict[CommandPath, bool | NotProbed] = field(default_factory=dict["CommandPath", "bool | NotProbed"])
     scan: Scan | None = None
-    has_baseline: bool = True
-    changed_files: list[FileChange] = field(default_factory=list["FileChange"])
+    contents: Contents | None = None
+    new_roots: list[str] = field(default_factory=list[str])
+    evidence: Evidence = field(default_factory=Evidence)
     unwatched: list[str] = field(default_factory=list[str])
-    warnings: list[str] = field(default_factory=list[str])
+
+    def forget_details(self) -> None:
+        """Drop the large attributes."""
+        self.scan, self.evidence = None, Evidence()
+        for results in (self.observed, self.versions, self.differences, self.trees):
+            results.clear()

@@ -1,66 +1,45 @@
-"""Have a machine report the state of its watched directories. See `ledger.baselines` and `remote.file_watch`."""
+"""Have a machine report the state of its watched directories, and its items. See `ledger.baselines`.
+
+The host's side is in `remote.file_watch` and `remote.module_utils.baseline_items`.
+"""
 
 from __future__ import annotations
 
 import json
+import posixpath
 import stat
+import time
 import zlib
+from contextlib import contextmanager
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
-from pyplay.base.config.settings import WATCHED_BY_DEFAULT
+import pyplay
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PyplayError, RunnerError
+from pyplay.base.shortening import shorten
 from pyplay.calls.examine import Terms, examine
 from pyplay.calls.protocol import observing_call
-from pyplay.ledger.baselines import FileState, Manifest
+from pyplay.inspection.watch_settings import ignored_patterns, watches_system
+from pyplay.ledger.baselines import ITEM, FileState, Manifest, source_of
 from pyplay.tasks.file_watch import FileWatch
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Generator, Iterable, Mapping, Sequence
 
     from pyplay.base.config.settings import Settings
     from pyplay.base.source.shapes import JsonObject
     from pyplay.calls.direct_mode import DirectAccess, DirectCall
     from pyplay.ledger.codec import RowCodec
     from pyplay.tasks.actions.base import Remote
+    from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.remote import TaskRemote
+    from pyplay.transport.shipping.build import BuiltModule
 
 _MAX_REPORT = 1 << 25  # bytes, after decompression
 _INVALID = "the host's list of files is invalid"
-_IGNORED = (
-    # backups
-    "/etc/passwd-",
-    "/etc/shadow-",
-    "/etc/group-",
-    "/etc/gshadow-",
-    "/etc/subuid-",
-    "/etc/subgid-",
-    "/etc/lvm/archive",
-    "/etc/lvm/backup",
-    "/etc/.git",
-    "/etc/.etckeeper",
-    "*~",
-    "*/.*.swp",
-    "*.dpkg-*",
-    "*.ucf-*",
-    "*.rpmnew",
-    "*.rpmsave",
-    # caches and state
-    "/etc/ld.so.cache",
-    "/etc/.pwd.lock",
-    "/etc/.updated",
-    "/etc/adjtime",
-    "/etc/blkid.tab*",
-    "/etc/lvm/cache",
-    "/etc/udev/hwdb.bin",
-    "/var/spool/cron/atjobs",
-    "/var/spool/cron/atspool",
-)
-
-
-def ignored_patterns(settings: Settings) -> Sequence[str]:
-    """Return the patterns of the paths whose changes are not listed. A directory's pattern covers its members."""
-    return [pattern.rstrip("/") for pattern in (*_IGNORED, *settings.drift_ignore)]
+_MODULES = Path(pyplay.__file__).parent / "remote/module_utils"
+_TOO_LARGE = "{} is not watched, because the watched directories have more than 20,000 entries or 40 levels"
 
 
 def becomes_root(route: JsonObject) -> bool:
@@ -75,56 +54,107 @@ def scanning_route(routes: Iterable[JsonObject]) -> JsonObject | None:
     A process of another user would keep a later task from deleting that user.
     """
     best = max(reversed([route for route in routes if route]), key=becomes_root, default=None)
-    if best is None or becomes_root(best):
-        return best
-    login = {name: value for name, value in best.items() if not name.startswith("ansible_become")}
+    return best if best is None or becomes_root(best) else login_route(best)
+
+
+def login_route(route: JsonObject) -> JsonObject:
+    """Return `route` without its change of user."""
+    login = {name: value for name, value in route.items() if not name.startswith("ansible_become")}
     return {**login, "ansible_become": False}
 
 
+async def call_internal(remote: Remote, name: str, args: dict[str, Any]) -> Mapping[str, Any]:
+    """Return the result of the internal module `name`, which has a `report`. Raises as `Remote.module` does."""
+
+    def build(_carrier: BuiltModule, access: HostAccess) -> tuple[BuiltModule, None]:
+        return access.builder.build_file(_MODULES / f"{name}.py"), None
+
+    options: dict[str, Any] = {"examiner": build}
+    result = await remote.module("ansible.builtin.ping", args, **options)
+    if not isinstance(result.get("report"), str):
+        raise RunnerError(shorten(str(result.get("msg", _INVALID)), 500))
+    return result
+
+
+@contextmanager
+def decoding() -> Generator[None]:
+    """Raise RunnerError if the block fails because a host's report does not have the expected shape."""
+    try:
+        yield
+    except (zlib.error, ValueError, TypeError, LookupError, AttributeError, OverflowError, RecursionError) as error:
+        raise RunnerError(_INVALID) from error
+
+
 class Contents(NamedTuple):
-    """What a `Scan` says. `missing` and `too_large` have values of the setting `watched_directories`."""
+    """What a `Scan` says.
+
+    Attributes:
+        missing: The values of the setting `watched_directories` that do not exist.
+        too_large: Those that exceed the limits.
+        problems: A phrase for each thing that is not watched.
+        times: The change times of files and packages.
+        rewritten: For files that have changed since an earlier scan, their former digest and how they have changed.
+    """
 
     manifest: Manifest
     is_root: bool
     missing: Sequence[str]
     too_large: Sequence[str]
+    problems: Sequence[str]
+    times: Mapping[str, float]
+    rewritten: Mapping[str, tuple[str, str]]
 
-    def problems(self) -> Iterator[str]:
-        """Yield a phrase for each directory that is not watched."""
-        for path in self.too_large:
-            yield f"{path} is not watched, because the watched directories have more than 20,000 entries or 40 levels"
+    def of_roots(self) -> Contents:
+        """Return a small copy, whose only files are the roots."""
+        roots, closed, files = self.manifest
+        manifest = Manifest(roots, closed, {root: files[root] for root in roots if root in files})
+        return self._replace(manifest=manifest, times={}, rewritten={})
 
-    def warnings(self) -> Iterator[str]:
-        """Yield a phrase for each path that the user wants watched, but that does not exist."""
-        yield from (
-            f"the watched path {path} does not exist" for path in self.missing if path not in WATCHED_BY_DEFAULT
-        )
+    def time_of(self, name: str) -> float:
+        """Return the latest time at which the file or item `name` may have changed, or 0 if that is unknown."""
+        path = name if name in self.times else source_of(name)
+        if name.startswith("key:") and path not in self.times:  # its account is gone
+            path = source_of("user:")
+        while path not in self.times and path != posixpath.dirname(path):
+            path = posixpath.dirname(path)
+        return self.times.get(path, 0)
 
 
 class Scan(NamedTuple):
-    """The `report` that the machine with this `identity` has made on `route`. Equal states have equal reports."""
+    """The reports that the machine with this `identity` has made on `route`. Equal states have equal `reports`.
+
+    `began` is the machine's time, and `skew` says how far its clock is ahead.
+    """
 
     route: JsonObject
     identity: JsonObject
-    report: bytes
+    reports: tuple[bytes, str]
+    began: float
+    skew: float
 
     def contents(self, codec: RowCodec) -> Contents:
-        """Return the decoded report. Raises RunnerError if it is invalid."""
-        try:
-            report: Any = json.loads(zlib.decompressobj().decompress(self.report, _MAX_REPORT))
-            roots, closed, missing, too_large = (
-                tuple(map(str, report[name])) for name in ("roots", "closed", "missing", "too_large")
-            )
-            files = {path: _file_state(codec, fields) for path, fields in report["files"].items()}
-            return Contents(Manifest(roots, closed, files), report["is_root"] is True, missing, too_large)
-        except (zlib.error, ValueError, TypeError, LookupError, AttributeError, OverflowError, RecursionError) as error:
-            raise RunnerError(_INVALID) from error
+        """Return the decoded reports. Raises RunnerError if they are invalid."""
 
+        def keyed(digest: str) -> str:
+            return digest and codec.short_digest(digest.encode())
 
-def _file_state(codec: RowCodec, fields: Any) -> FileState:
-    mode, owner, group, digest, version = fields
-    content = digest and codec.short_digest(digest.encode())
-    return FileState(stat.S_IFMT(mode), stat.S_IMODE(mode), int(owner), int(group), content, str(version))
+        with decoding():
+            of_files: Any = json.loads(zlib.decompressobj().decompress(self.reports[0], _MAX_REPORT))
+            of_items: Any = json.loads(self.reports[1])
+            files: dict[str, FileState] = {}
+            times = {name: float(moment) for name, moment in of_items["times"].items()}
+            for path, (mode, owner, group, digest, version, changed) in of_files["files"].items():
+                access = stat.S_IFMT(mode), stat.S_IMODE(mode), int(owner), int(group)
+                files[path] = FileState(*access, keyed(digest), str(version), str(of_items["origins"].get(path, "")))
+                times[path] = float(changed)
+            for name, (digest, label, origin) in of_items["items"].items():
+                files[name] = FileState(ITEM, 0, 0, 0, keyed(digest), str(label), str(origin))
+            roots, closed = (tuple(map(str, of_files[name] + of_items[name])) for name in ("roots", "closed"))
+            missing, too_large = (tuple(map(str, of_files[name])) for name in ("missing", "too_large"))
+            problems = [_TOO_LARGE.format(path) for path in too_large] + list(map(str, of_items["problems"]))
+            rewritten = {path: (keyed(digest), str(how)) for path, (digest, how) in of_files["rewritten"].items()}
+            is_root = of_files["is_root"] is True
+        return Contents(Manifest(roots, closed, files), is_root, missing, too_large, problems, times, rewritten)
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,16 +167,18 @@ class Scanned:
 
 @dataclass(frozen=True, slots=True)
 class Scanner:
-    """The direct call that scans a machine on `route`. It sends nothing from the ledger."""
+    """The direct call that scans a machine on `route`. Of the ledger's data, it sends only the names `key_files`."""
 
     route: JsonObject
     directories: Sequence[str]
     ignored: Sequence[str]
+    key_files: Sequence[str]
 
     @classmethod
-    def of(cls, settings: Settings, route: JsonObject) -> Scanner:
-        """Return the scanner for the user's `settings`."""
-        return cls(route, list(map(str, settings.watched_directories)), list(map(str, ignored_patterns(settings))))
+    def of(cls, settings: Settings, route: JsonObject, watched: Iterable[str]) -> Scanner:
+        """Return the scanner for the user's `settings`, and for the files of keys in a `Header.watched`."""
+        key_files = sorted({name.removeprefix("key:") for name in watched if name.startswith("key:")})
+        return cls(route, list(map(str, settings.watched_directories)), ignored_patterns(settings), key_files)
 
     async def __call__(self, connect: DirectAccess) -> Scan | None:
         """Return the scan, or None if it fails. The machine may not be ready for this route yet."""
@@ -161,8 +193,14 @@ class Scanner:
 
     async def scan(self, remote: Remote) -> Scan:
         """Return the scan of the machine of `remote`. Raises as `Remote.module` does."""
+        args = {"directories": self.directories, "key_files": self.key_files}
+        asked = time.time()
+        items = await call_internal(remote, "baseline_items", args | {"system": watches_system(self.directories)})
+        with decoding():
+            clock = float(items["clock"])
+        skew = clock - min(max(asked, clock), time.time())  # none, if the host's time lies within the call
         watch = FileWatch({"directories": self.directories, "manifest": self.ignored})
         finding = await examine(cast("TaskRemote", remote).with_watch(watch), *observing_call(()), Terms(identify=True))
         if not watch.reports:
             raise RunnerError(_INVALID)
-        return Scan(self.route, finding.machine, watch.reports[0])
+        return Scan(self.route, finding.machine, (watch.reports[0], items["report"]), clock, skew)

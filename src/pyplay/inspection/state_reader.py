@@ -37,7 +37,7 @@ from pyplay.inspection.prober import (
     repair_in,
 )
 from pyplay.inspection.replaying import Replayer
-from pyplay.inspection.scanning import scanning_route
+from pyplay.inspection.scanning import login_route, scanning_route
 from pyplay.inspection.trees import tree_request
 from pyplay.inspection.unmanaged import find_changes
 from pyplay.language.playbook.action_table import DATA
@@ -321,7 +321,7 @@ class _Visit:
         answer, is_for_drift = self.answer, self._baseline is Baseline.READINGS
         routes = [request.claim.route for request in self._reader.requests]
         routes += (json.loads(path.route) for path in self._reader.command_paths)
-        scanner = replace(scanner, route=scanner.route or scanning_route(routes) or {})
+        scanner = replace(scanner, route=scanner.route or scanning_route(routes) or login_route({}))
         try:
             if (await self._connect.probing(scanner.route).resolve()).is_device:
                 return
@@ -333,16 +333,22 @@ class _Visit:
                 return
             contents = answer.scan.contents(self._ledger.codec)
             baseline = baseline_of(self._ledger, self._machine)
-            answer.unwatched += contents.problems()
-            answer.warnings += contents.warnings()
-            answer.has_baseline = baseline is not None and all(map(baseline.covers, contents.manifest.roots))
-            if baseline is not None:
-                answer.changed_files += await find_changes(remote, baseline, contents.manifest, scanner.ignored)
+            answer.unwatched += contents.problems
+            answer.contents = contents.of_roots()
+            answer.new_roots += (root for root in contents.manifest.roots if not (baseline and baseline.covers(root)))
+            answer.evidence = await find_changes(remote, baseline, contents, scanner.ignored, self._drifted_files())
         except PyplayError as error:
             # If the resources could be read, then only this route is refused.
             if is_for_drift and isinstance(error, HostUnreachable) and not self._reader.requests:
                 raise
             answer.unwatched.append(f"the watched directories cannot be read: {error}")
+
+    def _drifted_files(self) -> list[str]:
+        """Return the machine's files that have drifted, or that have a part which has."""
+        observed = self.answer.observed
+        own = (key for key in observed if key.scope == self._machine and key in self._entries)
+        drifted = {key.id.file for key in own if changed_since_apply(self._entries[key], observed[key])}
+        return sorted(path for path in drifted if path.startswith(("/", "~")))
 
     def _has_edited_text(self, key: Key) -> bool:
         """Whether `key` is an edited file, or a cron job, sudo rule or authorized key that has drifted."""

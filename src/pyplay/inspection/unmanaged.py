@@ -1,117 +1,112 @@
-"""Find the *unmanaged changes* of a machine: the differences from its baseline that no task manages.
+"""Find how a machine differs from its baseline, with the evidence of what has caused each difference.
 
-`find_changes` runs in a worker, and `describe_changes` in the controller, which knows what has drifted.
+This runs in a worker. In the controller, `findings` and `causes` make the report from it.
 """
 
 from __future__ import annotations
 
+import json
 import posixpath
-import re
 import stat
-from fnmatch import translate
-from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-import pyplay
-from pyplay.base.source.shapes import is_list
-from pyplay.ledger.baselines import managed_fields
+from pyplay.inspection.scanning import call_internal, decoding
+from pyplay.inspection.watch_settings import matcher
+from pyplay.ledger.baselines import source_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
+    from pyplay.inspection.scanning import Contents
     from pyplay.ledger.baselines import FileState, Manifest
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.observed_files import ObservedFile
     from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.transport.shipping.build import BuiltModule
 
-_PACKAGED_FILES = Path(pyplay.__file__).parent / "remote/module_utils/packaged_files.py"
+_SUBJECT_KINDS = {"user": "user", "shadow": "user", "member": "user", "gshadow": "group"}
 
 
-class FileChange(NamedTuple):
-    """`path` was created, changed or deleted. If it `is_packaged`, it now equals what a package has installed."""
+class Change(NamedTuple):
+    """The `fields` in which the file or item `name` differs. `time` is the latest at which it may have changed."""
 
-    path: str
-    change: str
+    name: str
     fields: Sequence[str]
-    is_packaged: bool = False
+    old: FileState | None
+    new: FileState | None
+    time: float
+
+    @property
+    def verb(self) -> str:
+        """`created`, `deleted` or `changed`."""
+        if self.old is None:
+            return "created"
+        return "deleted" if self.new is None else "changed"
+
+    @property
+    def state(self) -> FileState:
+        """The new state, or else the last one."""
+        state = self.new or self.old
+        assert state is not None  # noqa: S101  # otherwise nothing would differ
+        return state
+
+    @property
+    def subject(self) -> str:
+        """The name under which it is reported. All items of a user or a group have that of their account."""
+        kind, _, rest = self.name.partition(":")
+        return f"{_SUBJECT_KINDS[kind]}:{rest.partition(':')[0]}" if kind in _SUBJECT_KINDS else self.name
+
+    @property
+    def old_target(self) -> str:
+        """The path to which it was a link, or ""."""
+        if self.old is None or self.old.type != stat.S_IFLNK or not self.old.version:
+            return ""
+        return posixpath.join(posixpath.dirname(self.name), self.old.version)
 
 
-async def find_changes(remote: Remote, baseline: Manifest, now: Manifest, ignored: Iterable[str]) -> list[FileChange]:
+class PackageRun(NamedTuple):
+    """One run of the package manager on the packages `names`. Their scripts wrote nothing before `scripts_began`."""
+
+    began: float
+    scripts_began: float
+    ended: float
+    names: Collection[str]
+    is_upgrade: bool
+
+
+class Evidence(NamedTuple):
+    """The `changes` of a machine, and the report of `remote.module_utils.change_evidence` on them."""
+
+    changes: Sequence[Change] = ()
+    owned: Collection[str] = ()
+    packaged: Collection[str] = ()
+    missing: Collection[str] = ()
+    times: Mapping[str, float] = {}
+    package_runs: Sequence[PackageRun] = ()
+
+
+async def find_changes(
+    remote: Remote, baseline: Manifest | None, now: Contents, ignored: Iterable[str], drifted_files: Sequence[str]
+) -> Evidence:
     """Return how `now` differs from `baseline`, without the `ignored` patterns. Raises as `Remote.module` does."""
-    is_ignored = re.compile("|".join(translate(pattern + end) for pattern in ignored for end in ("", "/*"))).match
-    differences = dict(baseline.differences(now))
-    parents = {posixpath.dirname(path) for path in differences}
-    changes: list[FileChange] = []
-    # Links come last. Installing one package adds dozens, such as those in /etc/alternatives.
-    links = {path for path in differences if (now.files.get(path) or baseline.files[path]).type == stat.S_IFLNK}
-    for path, fields in sorted(differences.items(), key=lambda pair: (pair[0] in links, pair[0])):
-        change = "created" if path not in baseline.files else "changed" if path in now.files else "deleted"
-        # A new or deleted directory goes without saying if its members are listed.
-        if not is_ignored(path) and (change == "changed" or path not in parents):
-            changes.append(FileChange(path, change, fields))
-    # No package has a digest of a link's target, nor can it account for a later change of the owner or mode.
-    candidates = [
-        path
-        for path, change, fields, _ in changes
-        if (change == "created" and not _is_open_to_all(now.files[path]))
-        or (fields == ["content"] and now.files[path].type == stat.S_IFREG)
-    ]
-    packaged = await _packaged(remote, candidates) if candidates else ()
-    return [change._replace(is_packaged=change.path in packaged) for change in changes]
+    is_ignored, files = matcher(ignored), now.manifest.files
+    changes: list[Change] = []
+    for name, fields in sorted(baseline.differences(now.manifest)) if baseline else ():
+        change = Change(name, fields, baseline and baseline.files.get(name), files.get(name), now.time_of(name))
+        if not (is_ignored(change.subject) or is_ignored(source_of(name))):
+            changes.append(change)
+    if not (changes or drifted_files):
+        return Evidence()
+    args = {
+        "paths": [change.name for change in changes if change.name.startswith("/")],
+        "targets": [change.old_target for change in changes if change.old_target],
+        "timed": drifted_files,
+    }
+    result = await call_internal(remote, "change_evidence", args)
+    with decoding():
+        report: Any = json.loads(result["report"])
+        owned, packaged, missing = (set(map(str, report[name])) for name in ("owned", "packaged", "missing"))
+        times = {path: float(report["times"][path]) for path in drifted_files}
+        return Evidence(changes, owned, packaged, missing, times, list(map(_package_run, report["transactions"])))
 
 
-def _is_open_to_all(state: FileState) -> bool:
-    """Whether every user may write to a file or directory, which no package allows in /etc."""
-    return state.type != stat.S_IFLNK and bool(state.mode & stat.S_IWOTH)
-
-
-async def _packaged(remote: Remote, paths: Sequence[str]) -> Collection[str]:
-    def build(_carrier: BuiltModule, access: HostAccess) -> tuple[BuiltModule, None]:
-        return access.builder.build_file(_PACKAGED_FILES), None
-
-    options: dict[str, Any] = {"examiner": build}
-    packaged = (await remote.module("ansible.builtin.ping", {"paths": paths}, **options)).get("packaged")
-    return set(map(str, packaged)).intersection(paths) if is_list(packaged) else ()
-
-
-def describe_changes(
-    changes: Iterable[FileChange],
-    entries: Iterable[LedgerEntry],
-    drifted: Collection[str],
-    observed: Mapping[str, ObservedFile],
-) -> tuple[list[dict[str, Any]], list[str]]:
-    """Return the unmanaged ones among `changes`, the most suspicious first, and the paths of those from packages.
-
-    `entries` are those of the machine. The files in `drifted` are already listed as drift.
-    """
-    named = [entry for entry in entries if entry.is_named]
-    managed = [entry for entry in named if any(not claim.implied for claim in entry.claims)]
-    paths = {entry.key.identity: entry for entry in managed if entry.key.kind == "path"}
-    # By directory: a resource in it, or else the directory itself.
-    neighbours = paths | {posixpath.dirname(entry.key.id.file): entry for entry in managed}
-    hidden = {entry.key.id.file for entry in named if entry.is_hidden}
-    hidden.update(path for path, file in observed.items() if file.is_hidden)
-    described: list[dict[str, Any]] = []
-    packaged: list[str] = []
-    for path, change, all_fields, is_packaged in changes:
-        covered = managed_fields(paths.get(path))
-        fields = [name for name in all_fields if name not in covered]
-        if path in drifted or not fields or ("type" in all_fields and "type" in covered):
-            continue
-        if is_packaged and path not in observed:
-            packaged.append(path)
-            continue
-        neighbour = neighbours.get(posixpath.dirname(path)) if change == "created" else None
-        is_hidden = any(f"{path}/".startswith(f"{secret}/") for secret in hidden)
-        described.append(
-            {
-                "path": "(secret)" if is_hidden else path,
-                "change": change,
-                "attributes": fields if change == "changed" else [],
-                "written_by": observed[path].task if path in observed else None,
-                "beside": neighbour and [claim for claim in neighbour.claims if not claim.implied][-1].shown_name,
-            }
-        )
-    return sorted(described, key=lambda each: not (each["written_by"] or each["beside"])), packaged
+def _package_run(fields: Any) -> PackageRun:
+    began, scripts_began, ended = (float(fields[name]) for name in ("began", "scripts_began", "ended"))
+    return PackageRun(began, scripts_began, ended, set(map(str, fields["names"])), fields["is_upgrade"] is True)

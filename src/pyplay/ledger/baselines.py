@@ -3,6 +3,15 @@
 It is a `Manifest`, with names, metadata and keyed digests, but no content. A difference from it that no task manages is
 an *unmanaged change*. It is stored in two encrypted documents, so that an apply which changes nothing loads only the
 small `Header`. One that was encrypted with another key, or taken from a replaced machine, counts as missing.
+
+Besides files, it has *items*. Their names do not start with a slash:
+
+    user:NAME, user:NAME:ATTRIBUTE    a user, and each field of its line in /etc/passwd
+    shadow:NAME:ATTRIBUTE             its password and expiry
+    group:NAME, gshadow:NAME          a group
+    member:USER:GROUP                 a membership
+    key:FILE#FINGERPRINT              an authorized key
+    package:NAME, hold:NAME           an installed package, and its hold
 """
 
 from __future__ import annotations
@@ -25,14 +34,29 @@ if TYPE_CHECKING:
 
 KINDS = (MACHINE, BASELINE, BASELINE_FILES)
 """The kinds of the documents from which a baseline is read."""
+ACCOUNT_FILES = {
+    "/etc/passwd": "user:",
+    "/etc/subuid": "user:",
+    "/etc/subgid": "user:",
+    "/etc/group": "group:",
+    "/etc/shadow": "shadow:",
+    "/etc/gshadow": "gshadow:",
+}
+"""The files whose content is compared by its items, each with the prefix of those."""
+ITEM = 0
+"""The `FileState.type` of an item."""
 _ACCESS = ("type", "mode", "owner", "group")
 
 
 class FileState(NamedTuple):
-    """A file, directory or link.
+    """A file, directory, link or item.
 
     `content` is a keyed digest of a file's content or a link's target. It is empty if the file could not be read, which
-    is then compared by its `version`: its size and modification time.
+    is then compared by its `version`: its size and modification time. The `version` of a link is its target, that of a
+    package its version, and that of a key its user.
+
+    `origin` is `package` for a configuration file that equals its package's, and `local` for one that does not. It is
+    `dependency` for a package that nobody has asked for by name, and `system` for a system account.
     """
 
     type: int
@@ -41,10 +65,14 @@ class FileState(NamedTuple):
     group: int
     content: str
     version: str
+    origin: str = ""
 
 
 class Manifest(NamedTuple):
-    """The `files` at and below `roots`. Paths that start with one of `closed`, such as `/etc/ssl/`, are unknown."""
+    """The `files` at and below `roots`. Paths that start with one of `closed`, such as `/etc/ssl/`, are unknown.
+
+    The root of an item is its prefix, such as `user:`.
+    """
 
     roots: tuple[str, ...]
     closed: tuple[str, ...]
@@ -52,13 +80,18 @@ class Manifest(NamedTuple):
 
     def covers(self, path: str) -> bool:
         """Whether it is known if `path` exists."""
-        is_inside = any(f"{path}/".startswith(f"{root.rstrip('/')}/") for root in self.roots)
+        if path.startswith("/"):
+            is_inside = any(f"{path}/".startswith(f"{root.rstrip('/')}/") for root in self.roots)
+        else:
+            is_inside = f"{path.partition(':')[0]}:" in self.roots
         return is_inside and not path.startswith(self.closed)
 
     def differences(self, other: Manifest) -> Iterator[tuple[str, Sequence[str]]]:
         """Yield each path that differs in `other`, with its changed fields. A created or deleted one has a new type."""
         for path in self._unequal_paths(other):
             names = _differences(self.files.get(path), other.files.get(path))
+            if (root := ACCOUNT_FILES.get(path)) and root in self.roots and root in other.roots:
+                names = [name for name in names if name != "content"]
             if names and self.covers(path) and other.covers(path):
                 yield path, names
 
@@ -71,33 +104,48 @@ class Manifest(NamedTuple):
         closed = {path for path in (*self.closed, *now.closed) if not (self.covers(path) or now.covers(path))}
         return Manifest(tuple(sorted({*self.roots, *now.roots})), tuple(sorted(closed)), files)
 
+    def with_some_of(self, now: Manifest, paths: Collection[str]) -> Manifest:
+        """Return this baseline after the state that `paths` have in `now` was accepted."""
+        files = {path: state for path, state in self.files.items() if path not in paths}
+        return self._replace(files=files | {path: now.files[path] for path in paths if path in now.files})
+
     def after_run(
-        self, earlier: Sequence[Manifest], now: Manifest, managed_fields: Callable[[str], Collection[str]]
+        self, earlier: Sequence[Manifest], now: Manifest, settled_fields: Callable[[str], Collection[str]]
     ) -> Manifest:
         """Return this baseline after a run, which has found the `earlier` states and has left the state `now`.
 
-        A field follows the run only if the run found it as expected. So a manual edit stays a difference, even if the
-        run has edited the same file again. But nothing is left of it in a file that the run has created or deleted.
+        A field follows the run only if the run found it as expected, or if it is among the `settled_fields` of its
+        path. So a manual edit stays a difference, even if the run has edited the same file again. But nothing is left
+        of it in a file that the run has created or deleted, or in an item that the run has changed.
         """
         following = self.with_all_of(now)
         for path in filter(now.covers, filter(self.covers, self._unequal_paths(now))):
             expected, state = self.files.get(path), now.files.get(path)
             found = [manifest.files.get(path) for manifest in earlier if manifest.covers(path)]
-            if any("type" in _differences(each, state) for each in found):
+            changed = {name for each in found for name in _differences(each, state)}
+            if "type" in changed or (changed and state is not None and state.type == ITEM):
                 continue
             edited = set(_differences(expected, state))
             edited.intersection_update(*(_differences(expected, each) for each in found))
+            if changed and all(each and each.origin == "package" for each in (expected, *found)):
+                edited.discard("content")  # only an upgrade came before the run's edit
             if edited:
-                edited.difference_update(managed_fields(path))
+                edited.difference_update(settled_fields(path))
             if state is not None and expected is not None and "type" not in edited:
                 if "content" in edited or (not state.content and state.version == expected.version):
-                    edited.update(("content", "version"))
+                    edited.update(("content", "version", "origin"))
                 following.files[path] = state._replace(**{name: getattr(expected, name) for name in edited})
             elif edited and expected is None:
                 del following.files[path]
             elif edited and expected is not None:
                 following.files[path] = expected
-        return following
+        # Items that are new to the baseline must not hide an edit of their file that nobody has accepted.
+        hiding = {
+            root
+            for path, root in ACCOUNT_FILES.items()
+            if root not in self.roots and "content" in _differences(following.files.get(path), now.files.get(path))
+        }
+        return following._replace(roots=tuple(root for root in following.roots if root not in hiding))
 
 
 def _differences(old: FileState | None, new: FileState | None) -> Sequence[str]:
@@ -120,14 +168,51 @@ def managed_fields(entry: LedgerEntry | None) -> set[str]:
     return names | {"content"} if "target" in names else names
 
 
+def source_of(name: str) -> str:
+    """Return the file that has the item `name`, or the prefix of a package or hold. A path is its own source."""
+    if name.startswith("/"):
+        return name
+    kind, _, rest = name.partition(":")
+    if kind == "key":
+        return rest.rpartition("#")[0]
+    root = "group:" if kind == "member" else f"{kind}:"
+    return next((path for path, each in ACCOUNT_FILES.items() if each == root), root)
+
+
+class OpenRun(NamedTuple):
+    """A run that has scanned a machine before its changes, but not after them. Times are those of the machine.
+
+    Attributes:
+        began: When it made the scan.
+        skew: How far the machine's clock was ahead of the controller's.
+        roots: With `closed`, what the scan covered. See `Manifest`.
+        differing: What differed from the baseline already, and so is not the run's work.
+        ended: When it ended. None if it is still running, or was killed.
+    """
+
+    began: float
+    skew: float
+    roots: Sequence[str]
+    closed: Sequence[str]
+    differing: Collection[str]
+    ended: float | None = None
+
+    def has_changed(self, path: str, time: float) -> bool:
+        """Whether the difference of `path`, which last changed at `time`, is the run's work."""
+        if self.ended is None or not self.began <= time <= self.ended:
+            return False
+        return path not in self.differing and Manifest(tuple(self.roots), tuple(self.closed), {}).covers(path)
+
+
 class Header(NamedTuple):
     """How a baseline was taken.
 
     Attributes:
-        watched: The values of the setting `watched_directories` that it has been taken for.
+        watched: The values of the setting `watched_directories` that it has been taken for, and the prefixes of items.
         route: The variables that say as which user to read the machine.
         is_root: Whether that user is root.
         binding: With `machine_id`, it tells which machine has answered. See `pyplay.ledger.machines`.
+        open_run: The run whose changes the baseline lacks, if any.
     """
 
     watched: Sequence[str]
@@ -135,6 +220,7 @@ class Header(NamedTuple):
     is_root: bool
     binding: str
     machine_id: str
+    open_run: OpenRun | None = None
 
 
 def header_of(ledger: Ledger, machine: str) -> Header | None:
@@ -144,6 +230,8 @@ def header_of(ledger: Ledger, machine: str) -> Header | None:
     if not is_list(fields):
         return None
     header, known = Header(*fields), ledger.document(MACHINE, machine).body
+    if header.open_run is not None:
+        header = header._replace(open_run=OpenRun(*header.open_run))
     is_current = known and header.binding in bindings_of(known) and header.machine_id in ("", known.get("id"))
     return header if is_current else None
 
@@ -157,8 +245,10 @@ def baseline_of(ledger: Ledger, machine: str) -> Manifest | None:
     return Manifest(tuple(roots), tuple(closed), {path: FileState(*state) for path, state in files.items()})
 
 
-def storing(ledger: Ledger, machine: str, header: Header, baseline: Manifest) -> Iterable[Document]:
-    """Return the documents that store a baseline."""
-    _digest, blob = ledger.codec.content(json.dumps(baseline, separators=(",", ":")).encode())
-    bodies = {BASELINE: ledger.codec.encrypt(header), BASELINE_FILES: b64encode(blob).decode()}
+def storing(ledger: Ledger, machine: str, header: Header, baseline: Manifest | None) -> Iterable[Document]:
+    """Return the documents that store `header`, and `baseline` unless that is None."""
+    bodies = {BASELINE: ledger.codec.encrypt(header)}
+    if baseline is not None:
+        _digest, blob = ledger.codec.content(json.dumps(baseline, separators=(",", ":")).encode())
+        bodies[BASELINE_FILES] = b64encode(blob).decode()
     return [replace(ledger.document(kind, machine), body=body) for kind, body in bodies.items()]

@@ -366,8 +366,12 @@ class Manifest:
     """A request for the state of all entries. It is answered when its call ends.
 
     The report is compressed JSON, with the lists of a `Scan`, `is_root`, and the `files`. Those map each path to its
-    mode, owner, group, digest and version. The version of a file is its size and modification time.
+    mode, owner, group, digest, version and change time. The version of a file is its size and modification time, and
+    that of a link its target. `rewritten` maps the files that have changed since the Runner's last manifest to
+    their former digest, and to the result of `_rewriting`.
     """
+
+    _latest: dict = {}  # noqa: RUF012  # the entries of the Runner's last manifest
 
     def __init__(self, request: dict) -> None:
         self._request = request
@@ -375,15 +379,39 @@ class Manifest:
     def end(self) -> bytes:
         """Return the report."""
         scan = Scan(self._request["directories"], self._request["manifest"])
-        files = {}
+        earlier, Manifest._latest = Manifest._latest, scan.entries
+        files, rewritten = {}, {}
         for path, entry in scan.entries.items():
             if entry.digest is None:
                 entry.digest = _digest(path, entry)
             status = entry.status
-            version = "%d %d" % (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else ""
-            files[path] = status.st_mode, status.st_uid, status.st_gid, entry.digest, version
+            version = os.fsdecode(entry.data or b"") if stat.S_ISLNK(status.st_mode) else ""
+            if stat.S_ISREG(status.st_mode):
+                version = "%d %d" % (status.st_size, status.st_mtime_ns)
+            files[path] = status.st_mode, status.st_uid, status.st_gid, entry.digest, version, status.st_ctime
+            old = earlier.get(path, entry)
+            if old.digest != entry.digest:
+                rewritten[path] = old.digest, _rewriting(old, entry)
         report = {name: getattr(scan, name) for name in ("roots", "missing", "too_large", "closed")}
-        return zlib.compress(json_text.write(dict(report, files=files, is_root=os.geteuid() == 0)).encode(), 1)
+        report.update(files=files, rewritten=rewritten, is_root=os.geteuid() == 0)
+        return zlib.compress(json_text.write(report).encode(), 1)
+
+
+def _rewriting(old: Entry, new: Entry) -> str:
+    """Return "replaced" if no word of `old` is left, "overwritten" if lines are gone from the same inode, or else "".
+
+    Appending keeps all lines, and `sed -i` or `lineinfile` makes a new inode.
+    """
+    if old.data is None or new.data is None:
+        return ""
+    if stat.S_ISLNK(new.status.st_mode):
+        return "replaced"
+    if new.data.startswith(old.data) or b"\0" in old.data:
+        return ""
+    if set(old.data.split()).isdisjoint(new.data.split()):
+        return "replaced"
+    has_lost_lines = not set(old.data.splitlines()).issubset(new.data.splitlines())
+    return "overwritten" if has_lost_lines and old.status.st_ino == new.status.st_ino else ""
 
 
 def _digest(path: str, entry: Entry) -> str:

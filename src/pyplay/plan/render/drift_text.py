@@ -6,6 +6,7 @@ be read is only counted, unless `-v` asks for it.
 
 from __future__ import annotations
 
+import shlex
 from collections import Counter
 from typing import TYPE_CHECKING
 
@@ -16,7 +17,7 @@ from pyplay.plan.render.plan_text import pluralize
 from pyplay.plan.render.resource_text import format_value
 from pyplay.plan.render.sections import Sections
 from pyplay.report.secret_files import HOW_TO_REVEAL
-from pyplay.report.shown import one_line
+from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -33,7 +34,9 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
 _MAX_LISTED = 20  # notes or unmanaged changes of one host
 _TOTALS = {"drifted": "drifted", "not_probed": "not checked", "unchanged": "unchanged"}
 _HOW_TO_FORGET = "If a host no longer exists, remove its records with `pyplay ledger forget 'HOST:*'`."
-_HOW_TO_ACCEPT = "To keep these changes, run `pyplay drift --accept`, and update any task that would revert them."
+_HOW_TO_ACCEPT = "To keep a change, run `pyplay drift --accept [PATH...]`, and update any task that would revert it."
+_NO_REPAIR = "An apply does not revert unmanaged changes. Revert them on the host, or add a task for them."
+_WATCHES_NOTHING = "--strict fails because no path is watched. Check the settings watched_directories and drift_ignore."
 _CHANGE_SIGNS = {"created": ("+", "diff+"), "changed": ("~", "changed"), "deleted": ("-", "diff-")}
 
 
@@ -58,15 +61,37 @@ def write_paragraphs(document: JsonObject, output: Output) -> list[str]:
         output.line(_HOW_TO_FORGET)
     if document.get("hides_old_text"):
         output.line(HOW_TO_REVEAL)
-    if (document["totals"]["drifted"] or document.get("unmanaged_changes")) and not document["accepted"]:
-        output.line(_HOW_TO_ACCEPT)
+    for line in _advice(document):
+        output.line(one_line(line))
     return [*sections.outlier_lines(), _summary(document)]
 
 
+def _advice(document: JsonObject) -> Iterator[str]:
+    """Yield what the user can do: first how to repair the hosts, and then how to accept them as they are."""
+    for pattern in document.get("unmatched", ()):
+        yield f"--accept: no change matches '{pattern}'."
+    if document.get("watches_nothing") and document["complete"]:
+        yield _WATCHES_NOTHING
+    if document["accepted"] or not (document["totals"]["drifted"] or document.get("unmanaged_changes")):
+        return
+    stacks = {stack for result in document["hosts"].values() for each in result["drifted"] for stack in each["stacks"]}
+    if stacks:
+        playbooks = {shlex.quote(stack) if stack.endswith((".yml", ".yaml")) else "PLAYBOOK" for stack in stacks}
+        yield f"To repair the drift, run {join_names([f'`pyplay apply {name}`' for name in sorted(playbooks)])}."
+    if document.get("unmanaged_changes"):
+        yield _NO_REPAIR
+    yield _HOW_TO_ACCEPT
+
+
 def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: bool) -> Iterator[Line]:
+    def listed(changes: Sequence[JsonObject]) -> list[JsonObject]:
+        return [change for change in changes if lists_all or not change.get("run")]
+
     if result["status"] != "probed":
         yield title("x", f"{result['status']}: {result['reason']}", "error")
-    for resource in result["drifted"]:
+    for run in result.get("runs", ()):
+        yield _run_line(host, result, run, lists_all=lists_all)
+    for resource in listed(result["drifted"]):
         sign, colour, suffix = _SIGNS[resource["drift"]]
         others = [f"for {names.of(resource['for_hosts'])}"] if resource["for_hosts"] else []
         yield title(sign, _resource_name(host, resource) + suffix, colour, ", ".join(resource["tasks"] + others))
@@ -87,13 +112,12 @@ def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: b
         for resource in result.get("notes", ())
     ]
     yield from _first_of(notes, "notes", lists_all=lists_all)
-    yield from _first_of(
-        list(map(_unmanaged_line, result.get("unmanaged", ()))), "unmanaged changes", lists_all=lists_all
-    )
-    if packaged := result.get("from_packages"):
-        hint = "" if lists_all else "; -v lists them"
-        yield title("~", f"{pluralize(len(packaged), 'file')} changed to what a package installs{hint}", "")
-        yield from map(detail, packaged if lists_all else ())
+    unmanaged = [_unmanaged_lines(change, lists_all=lists_all) for change in listed(result.get("unmanaged", ()))]
+    yield from _first_of([line for lines in unmanaged for line in lines], "unmanaged changes", lists_all=lists_all)
+    upgrades = [_upgrade_lines(upgrade, lists_all=lists_all) for upgrade in result.get("upgrades", ())]
+    yield from _first_of([line for lines in upgrades for line in lines], "upgrades", lists_all=lists_all)
+    accepted = [title("=", f"accepted {name}", "") for name in result.get("accepted", ())]
+    yield from _first_of(accepted, "accepted changes", lists_all=lists_all)
     for problem in (*result.get("unwatched", ()), *result.get("warnings", ())):
         yield title("?", problem, "warn")
 
@@ -104,13 +128,42 @@ def _first_of(lines: Sequence[Line], what: str, *, lists_all: bool) -> Iterator[
         yield title("", f"… and {len(lines) - _MAX_LISTED} more {what}; -v lists them", "warn")
 
 
-def _unmanaged_line(change: JsonObject) -> Line:
+def _run_line(host: str, result: JsonObject, run: JsonObject, *, lists_all: bool) -> Line:
+    """Return the line that stands for the changes of a regular run."""
+    changes = [change for change in result.get("unmanaged", ()) if change["run"] == run["id"]]
+    subjects = [change["path" if change["kind"] == "file" else "summary"] for change in changes]
+    subjects += (_resource_name(host, each) for each in result["drifted"] if each["run"] == run["id"])
+    text = f"the regular run {run['id']} ({' '.join(run['playbooks'])}, by {run['user']}) was not recorded"
+    hint = "" if lists_all else "; -v has details"
+    return title("~", f"{text}, and changed {join_names(subjects)}{hint}", "changed")
+
+
+def _unmanaged_lines(change: JsonObject, *, lists_all: bool) -> Iterator[Line]:
     sign, colour = _CHANGE_SIGNS[change["change"]]
-    what = " ".join(filter(None, (", ".join(change["attributes"]), change["change"])))
     task = ""
     if change["written_by"] or change["beside"]:
         task = f"written by {change['written_by']}" if change["written_by"] else f"beside {change['beside']}"
-    return title(sign, f"unmanaged {change['path']}: {what}", colour, task)
+    text = f"unmanaged {change['summary']}" if change["kind"] == "file" else f"unmanaged: {change['summary']}"
+    if change["kind"] == "package" and change["side_effects"] and not lists_all:
+        text += f", with {pluralize(len(change['side_effects']), 'other change')}; -v lists them"
+    yield title(sign, text, colour, task)
+    if lists_all:
+        yield from (detail(f"with {name}") for name in change["side_effects"])
+
+
+def _upgrade_lines(upgrade: JsonObject, *, lists_all: bool) -> Iterator[Line]:
+    packages, files = upgrade["packages"], upgrade["files"]
+    versions = [f"{each['name']} {each['old'] or '(none)'} -> {each['new'] or '(none)'}" for each in packages]
+    parts = versions if len(packages) < 2 else [join_names([each["name"] for each in packages], 3)]
+    if files:
+        parts = [*parts, f"{pluralize(len(files), 'file')} changed"]
+    details = [*(versions if len(packages) > 1 else ()), *files]
+    if details and not lists_all:
+        parts = [*parts, "-v lists them"]
+    day = f" on {upgrade['began'][:10]}" if upgrade["began"] else ""
+    yield title("~", f"package upgrade{day}: {'; '.join(parts)}", "")
+    if lists_all:
+        yield from map(detail, details)
 
 
 def _resource_name(host: str, resource: JsonObject) -> str:

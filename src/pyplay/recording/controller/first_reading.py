@@ -28,7 +28,7 @@ from pyplay.plan.model.steps import Verdict
 from pyplay.recording.controller.new_readings import Intact
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Collection, Iterable, Iterator, Mapping
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -41,29 +41,39 @@ def read_unchecked(project: Project, ledger: Ledger, stack: str, plan: Plan) -> 
 
     A resource that cannot be read is left out, so that any change of it counts as drift.
     """
+    logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
+    for host, host_plan in plan.hosts.items():
+        for step in filter(may_change_files, host_plan.steps):
+            logins[step.scope or host].add((host, step.route.get("ansible_user")))
+    answers = read_claims(project, ledger, unchecked_claims(ledger, stack, plan, logins) if logins else ())
+    return {entry.key: _intact_part(ledger, entry, answer) for entry, _, answer in answers}
+
+
+def read_claims(
+    project: Project, ledger: Ledger, claims: Iterable[tuple[LedgerEntry, Claim]]
+) -> Iterator[tuple[LedgerEntry, Claim, MachineState]]:
+    """Read the resources of `claims` by name. Yield those that could be read, with the answers of their machines."""
     requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
-    for entry, claim in _unchecked_claims(ledger, stack, plan):
+    for entry, claim in claims:
         requests[claim.machine][entry.key] = Request(entry, claim)
     readers = apply_readers(ledger, {name: [*own.values()] for name, own in requests.items()}, probes=False)
-    intact: dict[Key, Intact] = {}
-    with suppress(AuthorError):  # the apply itself reports what is wrong
-        for machine, answer in (call_hosts(project, ledger, readers) if readers else {}).items():
-            if isinstance(answer, MachineState) and not answer.is_replaced:
-                read_keys = answer.observed.keys() & requests[machine].keys()
-                intact |= {key: _intact_part(ledger, requests[machine][key].entry, answer) for key in read_keys}
-    return intact
+    answers = {}
+    with suppress(AuthorError):  # the plan or the apply itself reports what is wrong
+        answers = call_hosts(project, ledger, readers) if readers else {}
+    for machine, answer in answers.items():
+        if isinstance(answer, MachineState) and not answer.is_replaced:
+            read = (request for key, request in requests[machine].items() if key in answer.observed)
+            yield from ((request.entry, request.claim, answer) for request in read)
 
 
-def _unchecked_claims(ledger: Ledger, stack: str, plan: Plan) -> Iterator[tuple[LedgerEntry, Claim]]:
-    """Yield the claims of `stack` that no step checks for certain, on the machines that a step may change."""
+def unchecked_claims(
+    ledger: Ledger, stack: str, plan: Plan, logins: Mapping[str, Collection[tuple[str, object]]]
+) -> Iterator[tuple[LedgerEntry, Claim]]:
+    """Yield the claims of `stack` that no step checks for certain.
+
+    `logins` has the machines to consider, each with its hosts and their login users. Another login may no longer work.
+    """
     steps = [(host, step) for host, host_plan in plan.hosts.items() for step in host_plan.steps]
-    # By machine: the hosts and their login users. The login of any other user may no longer work.
-    logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
-    for host, step in steps:
-        if may_change_files(step):
-            logins[step.scope or host].add((host, step.route.get("ansible_user")))
-    if not logins:
-        return
     listings = {
         (key_of(host, step, resource), claimant_of(stack, host, step)): resource.listing
         for host, step in steps

@@ -46,4 +46,6 @@ class FirstScans(ForwardingObserver):
         if routes:
             self._baselines.load(self._plan.hosts)
         if scanners := self._baselines.first_scanners(routes):
-            OpenPlay(run=self._guard.latest_run, play=play, hosts=callers).call(scanners, self._baselines.add)
+            answers: dict[str, object] = {}
+            OpenPlay(run=self._guard.latest_run, play=play, hosts=callers).call(scanners, answers.__setitem__)
+            self._baselines.add_all(answers)

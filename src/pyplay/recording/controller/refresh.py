@@ -305,6 +305,9 @@ class LastReading:
 
     def _scanners(self, requests: Mapping[str, Sequence[Request]]) -> dict[str, Scanner]:
         """Return the last scans, for the machines that have `requests`, or that a step has reached."""
+        for machine, own in requests.items():
+            keys = (each.entry for each in own if each.entry.key.kind == "authorized_key" and not each.entry.is_hidden)
+            self.baselines.key_files[machine].update(entry.key.id.file for entry in keys)
         routes = defaultdict(list, {name: [each.claim.route for each in own] for name, own in requests.items()})
         for machine, used in self._routes.items():
             routes[machine] += used.values()
@@ -317,6 +320,8 @@ class LastReading:
         watched = self._project.settings.watched_directories
         contacts = (contact for (scope, _), contact in self._contacts.items() if scope == CONTROLLER)
         if watched != WATCHED_BY_DEFAULT and any(contact.target == contact.host for contact in contacts):
+            return True
+        if self.baselines.key_files.get(CONTROLLER):
             return True
         directories = tuple(f"{path.rstrip('/')}/" for path in watched)
         return any(f"{request.entry.key.id.file}/".startswith(directories) for request in requests)
@@ -459,7 +464,10 @@ class LastReading:
         altered: set[str] = set()
         own = self._own[answer.machine]
         for key in self._written_trees.intersection(answer.trees):
-            own.add_written_tree(path for paths in answer.trees[key].listed for path in paths)
+            written = {path for paths in answer.trees[key].listed for path in paths}
+            own.add_written_tree(written)
+            if key.kind != "checkout":  # git keeps local edits
+                self.baselines.unpacked[answer.machine] |= written
         for scope in {key.scope for key in answer.versions}:
             entries = view.named_entries(scope)
             for entry in (entry for key, entry in entries.items() if key in answer.versions):
