@@ -75,10 +75,12 @@ def test_drift_lists_hot_fixes_and_counts_the_files_of_packages(lab):
     write(lab, {"name": "Shop", "copy": {"dest": "/etc/cron.d/shop", "content": "# shop\n"}}, hosts="h1")
     run(lab, "apply", "site.yml", "--auto-approve")
     lab.exec("h1", "apt-get install -y demo=2.0", check=True)
-    assert "    ~ 1 file changed to what a package installs; -v lists them\n\nNo drift" in run(lab, "drift", "--strict")
+    assert ": demo 1.0 -> 2.0; 1 file changed; -v lists them\n\nNo drift" in run(lab, "drift", "--strict")
 
     fixes = "echo '* * * * * true' | crontab -; echo >>/root/.ssh/authorized_keys; touch /etc/cron.d/stray"
     lab.exec("h1", f"{fixes}; echo >>/etc/demo.conf; touch /etc/ld.so.cache~", check=True)
+    access = "useradd -G sudo bob; echo plain:other | chpasswd; echo ssh-rsa AAAA >>~deploy/.ssh/authorized_keys"
+    lab.exec("h1", f"{access}; apt-get install -y cowsay; apt-mark hold demo; echo >/etc/resolv.conf.1", check=True)
     write(
         lab,
         {"name": "Shop", "copy": {"dest": "/etc/cron.d/shop", "content": "\n"}},
@@ -87,7 +89,14 @@ def test_drift_lists_hot_fixes_and_counts_the_files_of_packages(lab):
     )
     run(lab, "apply", "site.yml", "--auto-approve")
     changes = json.loads(run(lab, "drift", "--strict", "--json", code=2))["hosts"]["h1"]["unmanaged"]
-    assert [(each["path"], each["beside"]) for each in changes] == [
+    assert [each["summary"] for each in changes if each["kind"] != "file"] == [
+        "demo held",
+        "key added for deploy in /home/deploy/.ssh/authorized_keys",
+        "cowsay installed",
+        "user bob added; added to group sudo",
+        "user plain changed: password",
+    ]
+    assert [(each["path"], each["beside"]) for each in changes if each["kind"] == "file"] == [
         ("/etc/cron.d/stray", "Shop"),
         ("/etc/demo.conf", None),
         ("/root/.ssh/authorized_keys", None),
@@ -117,3 +126,7 @@ def test_a_playbook_without_root_causes_no_unmanaged_change_and_accepts_none(lab
         run(lab, command, "site.yml", "--stack", "user", "--auto-approve")
         changes = json.loads(run(lab, "drift", "--json"))["hosts"]["h1"]["unmanaged"]
         assert sorted(each["path"] for each in changes) == ["/etc/sudoers", "/var/spool/cron/crontabs/root"]
+        if command == "apply":  # without sudo, it still checks the playbook that never calls it
+            lab.exec("h1", "mv /usr/bin/sudo /usr/bin/sudo.away", check=True)
+            assert "not fully checked" not in run(lab, "drift", "--stack", "user")
+            lab.exec("h1", "mv /usr/bin/sudo.away /usr/bin/sudo", check=True)

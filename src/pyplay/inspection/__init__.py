@@ -9,7 +9,8 @@ Suppose that somebody has edited `/etc/motd`, which a `copy` task manages, and t
 5. The results go to the controller as a `MachineState` (`machine_state`).
 6. `comparing` finds that the content differs from the entry's reading, and `drift_report` lists that as drift.
 
-The same visit scans the watched directories (`scanning`), and `unmanaged` finds the changes that no task manages.
+The same visit scans the watched directories, accounts and packages (`scanning`), and `unmanaged` compares them with the
+baseline. `findings` groups the differences, `causes` attributes them, and `acceptance` selects those to accept.
 
 `replaying` checks an entry that has no reading. `differences` remembers which differences are no drift.
 """

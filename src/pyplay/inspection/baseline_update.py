@@ -17,7 +17,16 @@ from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.inspection.run_times import RunTimes
 from pyplay.inspection.scanning import Scan, Scanner, becomes_root, scanning_route
 from pyplay.inspection.watch_settings import unwatchable_paths, watches_system
-from pyplay.ledger.baselines import KINDS, Header, OpenRun, baseline_of, header_of, managed_fields, storing
+from pyplay.ledger.baselines import (
+    KINDS,
+    Header,
+    OpenRun,
+    baseline_of,
+    crontab_paths,
+    header_of,
+    managed_fields,
+    storing,
+)
 from pyplay.ledger.documents import BASELINE, MACHINE, OBSERVED, update
 from pyplay.ledger.machines import is_proven
 from pyplay.ledger.model import CONTROLLER, Key, Transaction
@@ -35,9 +44,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
     Routes = Mapping[str, Sequence[JsonObject]]  # by machine
-
-
-_SPOOLS = ("/var/spool/cron", "/var/spool/cron/crontabs")
 
 
 def headers_of(ledger: Ledger, machines: Iterable[str]) -> dict[str, Header | None]:
@@ -229,6 +235,6 @@ class BaselineUpdate:
 
         baseline = baseline.after_run(earlier, now.manifest, settled_fields)
         # The baseline omits a crontab that was not seen, until root scans the machine again.
-        written = (f"{directory}/{user}" for directory in _SPOOLS for user in self.crontabs.get(machine, ()))
+        written = (path for user in self.crontabs.get(machine, ()) for path in crontab_paths(user))
         unseen = [path for path in written if baseline.covers(path) and not (now.manifest.covers(path) or now.is_root)]
         return baseline._replace(closed=(*baseline.closed, *unseen))

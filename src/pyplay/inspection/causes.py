@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.inspection.findings import subject_of
+from pyplay.inspection.run_times import Visit
 from pyplay.ledger.baselines import ACCOUNT_FILES, source_of
 from pyplay.ledger.documents import RUN
 
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
 
     from pyplay.inspection.findings import Compared, Finding
-    from pyplay.inspection.run_times import RunTimes, Visit
+    from pyplay.inspection.run_times import RunTimes
     from pyplay.inspection.unmanaged import Change, Evidence, PackageRun
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -170,18 +171,28 @@ def _has_only_new_content(change: Change) -> bool:
 
 
 class RegularRuns:
-    """Finds the regular runs on `hosts` that only the history knows. The machine's clock is ahead by `skew`."""
+    """Finds the regular runs that the ledger lacks: those of `hosts` in the history, and those of ansible-core.
 
-    def __init__(self, ledger: Ledger, history: RunTimes, hosts: Collection[str], skew: float) -> None:
+    The machine's clock is ahead by `skew`.
+    """
+
+    def __init__(
+        self, ledger: Ledger, history: RunTimes, hosts: Collection[str], evidence: Evidence, skew: float
+    ) -> None:
         self._ledger = ledger
         self._history = history
         self._hosts = hosts
+        self._times = evidence.times
         self._skew = skew
+        self._core_runs = [
+            Visit(f"ansible-{run.began:.0f}", "run", [], "", run.began - skew, run.ended - skew, run.names)
+            for run in evidence.core_runs
+        ]
 
     def _run_at(self, time: float, names: Collection[str] = ()) -> Visit | None:
         """Return the run that was at work at `time`. With `names`, it must have reported a change of one of those."""
         moment = time - self._skew
-        for visit in self._history.visits(moment, self._hosts):
+        for visit in (*self._history.visits(moment, self._hosts), *self._core_runs):
             is_at_work = visit.kind in ("run", "resume") and visit.began <= moment <= visit.ended
             has_named = not names or any(name in visit.changed for name in names)
             if is_at_work and has_named and not self._ledger.document(RUN, visit.id).body:
@@ -196,9 +207,9 @@ class RegularRuns:
         name = change.state.version if finding.kind == "key" else finding.name.partition(":")[2]
         return self._run_at(change.time, {name, source_of(finding.name)} - {""})
 
-    def of_resource(self, resource: Compared, evidence: Evidence) -> Visit | None:
+    def of_resource(self, resource: Compared) -> Visit | None:
         """Return the run that has made a resource drift."""
         key = resource.entry.key
         names = {key.id.file, key.identity, key.identity.removesuffix(".service"), key.identity.partition(":")[0]}
         times = [change.time for change in resource.side_effects]
-        return self._run_at(evidence.times.get(key.id.file) or max(times, default=0), names)
+        return self._run_at(self._times.get(key.id.file) or max(times, default=0), names)

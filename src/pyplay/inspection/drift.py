@@ -24,6 +24,7 @@ from pyplay.inspection.readers import DriftReaders
 from pyplay.inspection.run_times import RunTimes
 from pyplay.inspection.scanning import Scanner, becomes_root, login_route
 from pyplay.inspection.state_reader import Baseline, StateReader, deciding_claim
+from pyplay.ledger.baselines import crontab_paths
 from pyplay.ledger.documents import OBSERVED
 from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.host_records import Edit, edit_records, no_longer_rebuilt, read_records
@@ -238,11 +239,11 @@ class DriftCheck:
         undeclared = without_declared(take_side_effects(changes, own_drifted), entries)
         findings = packages.remaining(grouped(undeclared), own_drifted, entries)
         if answer.scan is not None:
-            runs = RegularRuns(self._ledger, history, hosts, answer.scan.skew)
+            runs = RegularRuns(self._ledger, history, hosts, evidence, answer.scan.skew)
             for finding in findings:
                 finding.run = runs.of_finding(finding)
             for resource in own_drifted:
-                resource.run = runs.of_resource(resource, evidence)
+                resource.run = runs.of_resource(resource)
         observed = ObservedFiles(view, machine).files if evidence.changes else {}
         return findings, packages.upgrades, FindingReport(entries, observed, evidence.packaged)
 
@@ -270,7 +271,8 @@ class DriftCheck:
                 self._given_up.add(entry.key)
                 continue
             tree = answer.trees.get(entry.key)
-            compared.append(Compared(entry, comparison, [entry.key.id.file, *(tree.states if tree else ())]))
+            files = crontab_paths(entry.key.id.file) if entry.key.kind == "cron" else [entry.key.id.file]
+            compared.append(Compared(entry, comparison, [*files, *(tree.states if tree else ())]))
         return compared
 
     def _accept_resources(self, view: Ledger, answer: MachineState, resources: Sequence[Compared]) -> None:

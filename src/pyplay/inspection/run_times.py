@@ -30,7 +30,10 @@ _RESULTS = """
 
 
 class Visit(NamedTuple):
-    """The work of one run on one host, in the controller's time. `changed` has the names of what it changed there."""
+    """The work of one run on one host, in the controller's time. `changed` has the names of what it changed there.
+
+    A run of ansible-core has no `playbooks` and no `user`.
+    """
 
     id: str
     kind: str

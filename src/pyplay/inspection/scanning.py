@@ -143,9 +143,10 @@ class Scan(NamedTuple):
             of_items: Any = json.loads(self.reports[1])
             files: dict[str, FileState] = {}
             times = {name: float(moment) for name, moment in of_items["times"].items()}
-            for path, (mode, owner, group, digest, version, changed) in of_files["files"].items():
+            for path, (mode, owner, group, digest, version, changed, jobs) in of_files["files"].items():
                 access = stat.S_IFMT(mode), stat.S_IMODE(mode), int(owner), int(group)
-                files[path] = FileState(*access, keyed(digest), str(version), str(of_items["origins"].get(path, "")))
+                origin = str(of_items["origins"].get(path, ""))
+                files[path] = FileState(*access, keyed(digest), str(version), origin, keyed(jobs))
                 times[path] = float(changed)
             for name, (digest, label, origin) in of_items["items"].items():
                 files[name] = FileState(ITEM, 0, 0, 0, keyed(digest), str(label), str(origin))

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import posixpath
 import stat
+import time
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.inspection.scanning import call_internal, decoding
@@ -71,6 +72,14 @@ class PackageRun(NamedTuple):
     is_upgrade: bool
 
 
+class CoreRun(NamedTuple):
+    """A run of ansible-core that the machine has logged, and the `names` in the arguments of its calls."""
+
+    began: float
+    ended: float
+    names: Collection[str]
+
+
 class Evidence(NamedTuple):
     """The `changes` of a machine, and the report of `remote.module_utils.change_evidence` on them."""
 
@@ -80,6 +89,7 @@ class Evidence(NamedTuple):
     missing: Collection[str] = ()
     times: Mapping[str, float] = {}
     package_runs: Sequence[PackageRun] = ()
+    core_runs: Sequence[CoreRun] = ()
 
 
 async def find_changes(
@@ -98,13 +108,18 @@ async def find_changes(
         "paths": [change.name for change in changes if change.name.startswith("/")],
         "targets": [change.old_target for change in changes if change.old_target],
         "timed": drifted_files,
+        "since": min((change.time for change in changes if change.time), default=time.time()),
     }
     result = await call_internal(remote, "change_evidence", args)
     with decoding():
         report: Any = json.loads(result["report"])
         owned, packaged, missing = (set(map(str, report[name])) for name in ("owned", "packaged", "missing"))
         times = {path: float(report["times"][path]) for path in drifted_files}
-        return Evidence(changes, owned, packaged, missing, times, list(map(_package_run, report["transactions"])))
+        package_runs = list(map(_package_run, report["transactions"]))
+        core_runs = [
+            CoreRun(float(run["began"]), float(run["ended"]), set(run["names"])) for run in report["core_runs"]
+        ]
+    return Evidence(changes, owned, packaged, missing, times, package_runs, core_runs)
 
 
 def _package_run(fields: Any) -> PackageRun:

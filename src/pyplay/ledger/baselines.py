@@ -57,6 +57,8 @@ class FileState(NamedTuple):
 
     `origin` is `package` for a configuration file that equals its package's, and `local` for one that does not. It is
     `dependency` for a package that nobody has asked for by name, and `system` for a system account.
+
+    `jobs` is the digest of a crontab without its header, which has the time of its installation.
     """
 
     type: int
@@ -66,6 +68,7 @@ class FileState(NamedTuple):
     content: str
     version: str
     origin: str = ""
+    jobs: str = ""
 
 
 class Manifest(NamedTuple):
@@ -133,7 +136,7 @@ class Manifest(NamedTuple):
                 edited.difference_update(settled_fields(path))
             if state is not None and expected is not None and "type" not in edited:
                 if "content" in edited or (not state.content and state.version == expected.version):
-                    edited.update(("content", "version", "origin"))
+                    edited.update(("content", "version", "origin", "jobs"))
                 following.files[path] = state._replace(**{name: getattr(expected, name) for name in edited})
             elif edited and expected is None:
                 del following.files[path]
@@ -152,6 +155,8 @@ def _differences(old: FileState | None, new: FileState | None) -> Sequence[str]:
     if old is None or new is None:
         return () if old is new else ("type",)
     has_same_content = old.content == new.content if old.content and new.content else old.version == new.version
+    if old.jobs and new.jobs:
+        has_same_content = old.jobs == new.jobs
     names = [name for name in _ACCESS if getattr(old, name) != getattr(new, name)]
     return names if has_same_content else [*names, "content"]
 
@@ -166,6 +171,11 @@ def managed_fields(entry: LedgerEntry | None) -> set[str]:
     if "all" in names:
         return set(FileState._fields)
     return names | {"content"} if "target" in names else names
+
+
+def crontab_paths(name: str) -> list[str]:
+    """Return where the crontab `name` may be, which is a user or a path."""
+    return [name] if name.startswith("/") else [f"/var/spool/cron/{name}", f"/var/spool/cron/crontabs/{name}"]
 
 
 def source_of(name: str) -> str:

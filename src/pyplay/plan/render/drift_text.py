@@ -6,6 +6,7 @@ be read is only counted, unless `-v` asks for it.
 
 from __future__ import annotations
 
+import posixpath
 import shlex
 from collections import Counter
 from typing import TYPE_CHECKING
@@ -37,6 +38,7 @@ _HOW_TO_FORGET = "If a host no longer exists, remove its records with `pyplay le
 _HOW_TO_ACCEPT = "To keep a change, run `pyplay drift --accept [PATH...]`, and update any task that would revert it."
 _NO_REPAIR = "An apply does not revert unmanaged changes. Revert them on the host, or add a task for them."
 _WATCHES_NOTHING = "--strict fails because no path is watched. Check the settings watched_directories and drift_ignore."
+_CERTIFICATE_SUFFIXES = (".pem", ".crt", ".cer", ".key", ".csr")
 _CHANGE_SIGNS = {"created": ("+", "diff+"), "changed": ("~", "changed"), "deleted": ("-", "diff-")}
 
 
@@ -112,7 +114,8 @@ def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: b
         for resource in result.get("notes", ())
     ]
     yield from _first_of(notes, "notes", lists_all=lists_all)
-    unmanaged = [_unmanaged_lines(change, lists_all=lists_all) for change in listed(result.get("unmanaged", ()))]
+    changes = _with_certificates_joined(listed(result.get("unmanaged", ())))
+    unmanaged = [_unmanaged_lines(change, lists_all=lists_all) for change in changes]
     yield from _first_of([line for lines in unmanaged for line in lines], "unmanaged changes", lists_all=lists_all)
     upgrades = [_upgrade_lines(upgrade, lists_all=lists_all) for upgrade in result.get("upgrades", ())]
     yield from _first_of([line for lines in upgrades for line in lines], "upgrades", lists_all=lists_all)
@@ -133,9 +136,22 @@ def _run_line(host: str, result: JsonObject, run: JsonObject, *, lists_all: bool
     changes = [change for change in result.get("unmanaged", ()) if change["run"] == run["id"]]
     subjects = [change["path" if change["kind"] == "file" else "summary"] for change in changes]
     subjects += (_resource_name(host, each) for each in result["drifted"] if each["run"] == run["id"])
-    text = f"the regular run {run['id']} ({' '.join(run['playbooks'])}, by {run['user']}) was not recorded"
+    name = f"regular run {run['id']} ({' '.join(run['playbooks'])}, by {run['user']})"
+    if not run["playbooks"]:
+        name = f"run of ansible-core ({run['id']})"
     hint = "" if lists_all else "; -v has details"
-    return title("~", f"{text}, and changed {join_names(subjects)}{hint}", "changed")
+    return title("~", f"unrecorded {name}: {join_names(subjects)}{hint}", "changed")
+
+
+def _with_certificates_joined(changes: Sequence[JsonObject]) -> Iterator[JsonObject]:
+    """Yield `changes`. A renewal rewrites a certificate, its chain and its key, so those of a directory become one."""
+    groups: dict[object, list[JsonObject]] = {}
+    for position, change in enumerate(changes):
+        is_renewed = change["path"].endswith(_CERTIFICATE_SUFFIXES) and change["attributes"] == ["content"]
+        groups.setdefault(posixpath.dirname(change["path"]) if is_renewed else position, []).append(change)
+    for first, *others in groups.values():
+        paths = ", ".join(change["path"] for change in (first, *others))
+        yield {**first, "summary": f"{paths}: content changed"} if others else first
 
 
 def _unmanaged_lines(change: JsonObject, *, lists_all: bool) -> Iterator[Line]:

@@ -22,8 +22,9 @@ from pyplay.recording.controller.last_declared import is_given_up
 from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
+    from pyplay.language.playbook.model import Task
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Plan, Step
@@ -37,7 +38,7 @@ def warn_of_drift(project: Project, ledger: Ledger, stack: str, plan: Plan) -> N
     """Warn of the edited files that `plan` overwrites from an archive, and of the drift that it leaves in place."""
     steps = [(host, step) for host, host_plan in planned_hosts(plan) for step in host_plan.steps]
     unpacked = _unpacked_again(ledger, steps)
-    claims = [*unpacked.values(), *_skipped(ledger, stack, plan, steps)]
+    claims = [*unpacked.values(), *_skipped(ledger, stack, plan, steps, project.loader.tasks.values())]
     hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by phrase and hint
     for entry, claim, answer in read_claims(project, ledger, claims):
         comparison = compare(ledger, entry, answer)
@@ -68,7 +69,7 @@ def _unpacked_again(ledger: Ledger, steps: list[tuple[str, Step]]) -> dict[Key, 
 
 
 def _skipped(
-    ledger: Ledger, stack: str, plan: Plan, steps: list[tuple[str, Step]]
+    ledger: Ledger, stack: str, plan: Plan, steps: list[tuple[str, Step]], tasks: Iterable[Task]
 ) -> Iterator[tuple[LedgerEntry, Claim]]:
     """Yield the resources that no step will look at, although the playbook still declares them."""
     logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
@@ -86,7 +87,11 @@ def _skipped(
     # Such a host may still run tasks that the plan does not know.
     open_ended = {host for host, step in steps if step.open_ended}
     orphans = set(plan.orphans.unwanted)
+    addresses = {task.address for task in tasks}
+    running = {(host, step.address) for host, step in steps}
     for entry, claim in unchecked_claims(ledger, stack, plan, logins):
         may_run = entry.key in reached or (claim.host, claim.address) in undecided or claim.host in open_ended
-        if not may_run and (claim.host, claim.order) not in orphans:
+        # A false condition makes an orphan, too. But here its task is gone, has dropped the item, or is pruned.
+        is_dropped = plan.orphans.prunes or claim.address not in addresses or (claim.host, claim.address) in running
+        if not (may_run or (is_dropped and (claim.host, claim.order) in orphans)):
             yield entry, claim
