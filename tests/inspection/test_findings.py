@@ -102,6 +102,17 @@ def test_an_account_is_one_finding_and_keeps_what_no_task_declares():
     assert summaries(changes, [entry("user", "bob")])[0] == [key, "user bob added to group sudo"]
     declared = [entry("user", "bob", "groups:sudo"), entry("authorized_key", "~bob/.ssh/authorized_keys#A")]
     assert summaries(changes, declared)[0] == []
+    changes.append(change("/home/bob/.ssh/authorized_keys", None, file("a")))
+    assert (len(summaries(changes)[0]), summaries(changes, declared)[0]) == (2, [])
+
+
+def test_a_run_that_upgrades_a_package_does_not_accept_its_manual_installation():
+    def manifest(**versions):
+        return Manifest(("package:",), (), {f"package:{name}": item(version) for name, version in versions.items()})
+
+    left = manifest(app="3", strace="2")
+    baseline = manifest(app="1").after_run([manifest(app="2", strace="1")], left, lambda _: ())
+    assert dict(baseline.differences(left)) == {"package:strace": ("type",)}
 
 
 def test_the_side_effects_of_drift_belong_to_their_resource():

@@ -297,9 +297,9 @@ def test_a_plan_names_the_drift_that_it_overwrites_from_an_archive_or_leaves(pyp
     pyplay.write({"etc/zone/app.py": "hot fix", "etc/a": "hot fix"})
     out = run(pyplay, "plan", "site.yml", "-e", "skips=1")
     assert "the task 'Unpack' overwrites drift (changed files: app.py)" in out
-    assert f"path {etc}/a has drifted, and stays so, because the task 'Write a' is skipped" in out
-    assert out.count("warning[drift]") == 2
-    assert run(pyplay, "plan", "site.yml").count("warning[drift]") == 1
+    assert f"the drift of path {etc}/a remains, because the task 'Write a' is skipped" in out
+    assert out.count("warning[drift-") == 2
+    assert run(pyplay, "plan", "site.yml").count("warning[drift-") == 1
 
 
 def test_the_controller_is_not_watched_for_a_playbook_that_only_passes_through_it(pyplay):

@@ -107,11 +107,20 @@ def take_side_effects(changes: Iterable[Change], drifted: Sequence[Compared]) ->
     services = [each for each in drifted if each.entry.key.kind == "service"]
     changes = list(changes)
     links = {change.name: each for each in services for change in _links_of(each, changes)}
+    causes = {change.name: links.get(change.name) or _drift_behind(change, by_name) for change in changes}
+    key_files = {source_of(name): cause for name, cause in causes.items() if cause and name.startswith("key:")}
     others: list[Change] = []
     for change in changes:
-        cause = links.get(change.name) or _drift_behind(change, by_name)
+        cause = causes[change.name]
+        if cause is None and _is_implied(change):
+            cause = key_files.get(change.name)
         (cause.side_effects if cause else others).append(change)
     return others
+
+
+def _is_implied(change: Change) -> bool:
+    """Whether the change of a file or directory may be no more than that of something in it."""
+    return change.verb != "changed" or list(change.fields) == ["content"]
 
 
 def _drift_behind(change: Change, drifted: dict[str, Compared]) -> Compared | None:
@@ -182,7 +191,9 @@ def without_declared(changes: Iterable[Change], entries: Iterable[LedgerEntry]) 
             continue
         elif not _is_declared_item(change, entry, accounts):
             remaining.append(change)
-    return remaining
+    declared = {change.name for change in changes}.difference(change.name for change in remaining)
+    key_files = {source_of(name) for name in declared if name.startswith("key:")}
+    return [change for change in remaining if not (change.name in key_files and _is_implied(change))]
 
 
 def _has_declared_existence(change: Change, entry: LedgerEntry | None) -> bool:
@@ -214,9 +225,11 @@ def grouped(changes: Iterable[Change]) -> list[Finding]:
     for change in changes:
         by_subject[change.subject].append(change)
     findings = {name: Finding(name, own) for name, own in by_subject.items()}
-    # By path: a key in that file, or a member of that directory.
+    # By path: a member of that directory, a key in that file, or an account that an unreadable file may have.
     contents = {posixpath.dirname(name): each for name, each in findings.items() if each.kind == "file"}
     contents |= {source_of(name): each for name, each in findings.items() if each.kind == "key"}
+    if account := next((each for each in findings.values() if each.kind == "user"), None):
+        contents |= dict.fromkeys(("/etc/shadow", "/etc/gshadow"), account)
     for name in sorted(findings):  # a directory is merged before its members, which pass it on
         if main := _main_finding(findings[name], findings, contents):
             merged = findings.pop(name)
@@ -228,8 +241,7 @@ def _main_finding(finding: Finding, findings: dict[str, Finding], contents: dict
     """Return the finding with which `finding` goes without saying, if there is one."""
     change = finding.changes[0]
     if finding.kind == "file":
-        is_implied = change.verb != "changed" or list(change.fields) == ["content"]
-        return contents.get(finding.name) if is_implied else None
+        return contents.get(finding.name) if _is_implied(change) else None
     owner = None
     if finding.kind == "group" and finding.verb != "changed":
         owner = findings.get(f"user:{finding.name.partition(':')[2]}")

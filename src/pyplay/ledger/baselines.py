@@ -119,14 +119,14 @@ class Manifest(NamedTuple):
 
         A field follows the run only if the run found it as expected, or if it is among the `settled_fields` of its
         path. So a manual edit stays a difference, even if the run has edited the same file again. But nothing is left
-        of it in a file that the run has created or deleted, or in an item that the run has changed.
+        of it in a file that the run has created or deleted, or in the value of an item that the run has set.
         """
         following = self.with_all_of(now)
         for path in filter(now.covers, filter(self.covers, self._unequal_paths(now))):
             expected, state = self.files.get(path), now.files.get(path)
             found = [manifest.files.get(path) for manifest in earlier if manifest.covers(path)]
             changed = {name for each in found for name in _differences(each, state)}
-            if "type" in changed or (changed and state is not None and state.type == ITEM):
+            if "type" in changed or (changed and expected is not None and expected.type == ITEM):
                 continue
             edited = set(_differences(expected, state))
             edited.intersection_update(*(_differences(expected, each) for each in found))

@@ -30,30 +30,36 @@ if TYPE_CHECKING:
     from pyplay.plan.model.steps import Plan, Step
     from pyplay.run.project import Project
 
-_HOW_TO_KEEP = "to keep an edit, add it to the archive; `pyplay drift` lists all drift"
-_HOW_TO_REPAIR = "to repair it, let the task run; to keep it, run `pyplay drift --accept PATH`"
-
 
 def warn_of_drift(project: Project, ledger: Ledger, stack: str, plan: Plan) -> None:
     """Warn of the edited files that `plan` overwrites from an archive, and of the drift that it leaves in place."""
     steps = [(host, step) for host, host_plan in planned_hosts(plan) for step in host_plan.steps]
     unpacked = _unpacked_again(ledger, steps)
     claims = [*unpacked.values(), *_skipped(ledger, stack, plan, steps, project.loader.tasks.values())]
-    hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by phrase and hint
+    # The machines, by task and by what has drifted.
+    overwritten: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+    left: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+
+    def shown(text: str) -> str:
+        return one_line(project.secrets.mask(text))
+
     for entry, claim, answer in read_claims(project, ledger, claims):
         comparison = compare(ledger, entry, answer)
         if not comparison.has_drifted or is_given_up(ledger, entry, comparison.is_gone):
             continue
+        task, name = shown(claim.shown_name), shown(resource_name(entry.key.kind, entry.label))
         if entry.key not in unpacked:
-            name = resource_name(entry.key.kind, entry.label)
-            phrase = f"{name} has drifted, and stays so, because the task '{claim.shown_name}' is skipped"
-            hosts[phrase, _HOW_TO_REPAIR].append(claim.machine)
+            left[task, name].append(claim.machine)
         elif not comparison.is_gone:
-            phrase = f"the task '{claim.shown_name}' overwrites drift ({comparison.reason})"
-            hosts[phrase, _HOW_TO_KEEP].append(claim.machine)
-    for (phrase, hint), names in hosts.items():
-        message = one_line(project.secrets.mask(f"on {join_names(sorted(names))}, {phrase}"))
-        project.warn(Diagnostic("drift", message, help=hint, severity=Severity.WARNING))
+            overwritten[task, shown(comparison.reason) or name].append(claim.machine)
+    for (task, files), hosts in overwritten.items():
+        message = f"on {join_names(sorted(hosts))}, the task '{task}' overwrites drift ({files})"
+        hint = "to keep an edit, add it to the task's source"
+        project.warn(Diagnostic("drift-overwritten", message, help=hint, severity=Severity.WARNING))
+    for (task, name), hosts in left.items():
+        message = f"on {join_names(sorted(hosts))}, the drift of {name} remains, because the task '{task}' is skipped"
+        hint = "to repair it, let the task run; to keep it, run `pyplay drift --accept PATH`"
+        project.warn(Diagnostic("drift-remains", message, help=hint, severity=Severity.WARNING))
 
 
 def _unpacked_again(ledger: Ledger, steps: list[tuple[str, Step]]) -> dict[Key, tuple[LedgerEntry, Claim]]:
