@@ -106,6 +106,13 @@ def test_an_account_is_one_finding_and_keeps_what_no_task_declares():
     assert (len(summaries(changes)[0]), summaries(changes, declared)[0]) == (2, [])
 
 
+def test_a_task_that_only_creates_or_locks_a_user_does_not_hide_a_password():
+    password = change("shadow:bob:password", None, item(origin="access"))
+    changes = [change("user:bob", None, item()), password]
+    assert summaries(changes, [entry("user", "bob", "password_lock")])[0] == ["user bob changed: password"]
+    assert summaries(changes, [entry("user", "bob", "password")])[0] == []
+
+
 def test_a_run_that_upgrades_a_package_does_not_accept_its_manual_installation():
     def manifest(**versions):
         return Manifest(("package:",), (), {f"package:{name}": item(version) for name, version in versions.items()})

@@ -72,12 +72,15 @@ class Attribute(NamedTuple):
         detail = rest.partition(":")[2]
         return cls("groups", detail) if kind == "member" else cls(detail or EXISTS)
 
-    def is_among(self, names: Collection[str]) -> bool:
-        """Whether it is one of the attributes `names` of a resource."""
+    def is_managed(self, watched: Collection[str]) -> bool:
+        """Whether all of it is among the `watched` attributes. `expires` stands for several."""
+        return self.name != "expires" and (self.name in watched or MEMBERSHIP + self.group in watched)
+
+    def has_drifted(self, names: Collection[str]) -> bool:
+        """Whether it changes along with one of the attributes `names` of a resource."""
         if self.name == "expires":
             return any("expire" in name for name in names)
-        aliases = ["password_lock"] if self.name == "password" else [MEMBERSHIP + self.group]
-        return any(name in names for name in (self.name, *aliases))
+        return self.name in names or (self.name == "password" and "password_lock" in names)
 
 
 def subject_of(entry: LedgerEntry) -> str:
@@ -130,7 +133,7 @@ def _drift_behind(change: Change, drifted: dict[str, Compared]) -> Compared | No
         return None
     if change.subject.startswith("user:") and cause is not None:
         attributes = cause.comparison.names
-        return cause if EXISTS in attributes or Attribute.of(change).is_among(attributes) else None
+        return cause if EXISTS in attributes or Attribute.of(change).has_drifted(attributes) else None
     if cause is not None:
         return cause
     if change.name.startswith("key:"):
@@ -212,10 +215,10 @@ def _is_declared_item(change: Change, entry: LedgerEntry | None, accounts: dict[
     if kind not in ("user", "group"):
         return _has_declared_existence(change, entry)
     watched = {attribute for claim in (entry.claims if entry else ()) for attribute in claim.watched}
-    if kind == "user" and Attribute.of(change).is_among(watched):
+    if kind == "user" and Attribute.of(change).is_managed(watched):
         return True
-    if change.name.startswith("member:") and change.verb == "created":
-        return False
+    if change.verb == "created" and (change.name.startswith("member:") or change.state.origin == "access"):
+        return False  # a new account does not get that by default
     return change.verb in (accounts.get(change.subject), accounts.get(f"user:{name}"))
 
 

@@ -56,7 +56,8 @@ class FileState(NamedTuple):
     package its version, and that of a key its user.
 
     `origin` is `package` for a configuration file that equals its package's, and `local` for one that does not. It is
-    `dependency` for a package that nobody has asked for by name, and `system` for a system account.
+    `dependency` for a package that nobody has asked for by name, `system` for a system account, and `access` for a
+    usable password or the ID of root.
 
     `jobs` is the digest of a crontab without its header, which has the time of its installation.
     """

@@ -35,7 +35,9 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
 _MAX_LISTED = 20  # notes or unmanaged changes of one host
 _TOTALS = {"drifted": "drifted", "not_probed": "not checked", "unchanged": "unchanged"}
 _HOW_TO_FORGET = "If a host no longer exists, remove its records with `pyplay ledger forget 'HOST:*'`."
-_HOW_TO_ACCEPT = "To keep a change, run `pyplay drift --accept [PATH...]`, and update any task that would revert it."
+_HOW_TO_ACCEPT = (
+    "To keep the changes, run `pyplay drift --accept`, or add paths to keep only some. Update their tasks too."
+)
 _NO_REPAIR = "An apply does not revert unmanaged changes. Revert them on the host, or add a task for them."
 _WATCHES_NOTHING = "--strict fails because no path is watched. Check the settings watched_directories and drift_ignore."
 _CERTIFICATE_SUFFIXES = (".pem", ".crt", ".cer", ".key", ".csr")

@@ -65,7 +65,8 @@ class RunScans(ForwardingObserver):
             return
         routes: defaultdict[str, list[JsonObject]] = defaultdict(list)
         callers: dict[str, str] = {}
-        first_route = {} if inherited_fields(play).get("become") is True else login_route({})  # {} is the baseline's
+        # For a host without entries. An empty route stands for that of the baseline.
+        first_route: JsonObject = {} if inherited_fields(play).get("become") is True else login_route({})
         for host in hosts:
             recorded = self._recorded_routes.get(host) or {(host, ""): first_route}
             for (machine, _), route in recorded.items():

@@ -95,6 +95,10 @@ def _origin(number: str) -> str:
     return "system" if re.fullmatch(r"[1-9]\d{0,2}", number) else ""
 
 
+def _allows_login(password: str) -> bool:
+    return password != "x" and not password.startswith(("!", "*"))  # `x` refers to /etc/shadow
+
+
 def add_accounts(items: Items, etc: str = "/etc") -> None:
     """Add the local users and groups. Their passwords are added only if those can be read."""
     passwd, group, shadow, gshadow = (_read(etc + name) for name in ("/passwd", "/group", "/shadow", "/gshadow"))
@@ -104,7 +108,9 @@ def add_accounts(items: Items, etc: str = "/etc") -> None:
     for name, *values in _rows(passwd, 7):
         items.add("user:" + name, "", origin=_origin(values[1]))
         for attribute, value in zip(_USER_ATTRIBUTES, values):
-            items.add("user:%s:%s" % (name, attribute), value)
+            is_root = attribute in ("uid", "group") and not value.strip("0")
+            has_password = attribute == "password" and _allows_login(value)
+            items.add("user:%s:%s" % (name, attribute), value, origin="access" if is_root or has_password else "")
     for file in "subuid", "subgid":
         for name, ranges in _rows(_read(etc + "/" + file), 2):
             items.add("user:%s:%s" % (name, file), ranges)
@@ -118,7 +124,7 @@ def add_accounts(items: Items, etc: str = "/etc") -> None:
         return
     items.roots += ["shadow:", "gshadow:"]
     for name, password, _last_change, ageing in _rows(shadow, 4):
-        items.add("shadow:%s:password" % name, password)
+        items.add("shadow:%s:password" % name, password, origin="access" if _allows_login(password) else "")
         items.add("shadow:%s:expires" % name, ageing)
     for name, password, administrators, members in _rows(gshadow, 4):
         further = [member for member in members.split(",") if member and (member, name) not in memberships]

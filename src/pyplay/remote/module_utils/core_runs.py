@@ -19,13 +19,15 @@ def read_core_runs(module: "Any", since: float) -> "list[dict[str, Any]]":
     if not module.find_program("journalctl"):
         return []
     identifiers = module.run_command(["journalctl", "--field=SYSLOG_IDENTIFIER"])[1].split("\n")
-    matches = ["MODULE=basic.py"]  # with python3-systemd; otherwise the modules use syslog
+    # With python3-systemd, older and newer releases set these fields. Otherwise the modules use syslog.
+    matches = ["MODULE=basic.py", "+", "CODE_FUNC=log_to_system"]
     for identifier in identifiers:
         if identifier.startswith("ansible-"):
             matches += ["+", "SYSLOG_IDENTIFIER=" + identifier]
     options = ["--quiet", "--output=json", "--output-fields=MESSAGE,_CMDLINE", "--lines=5000", "--since=@%d" % since]
     lines = module.run_command(["journalctl", *options, *matches])[1].split("\n")
-    return runs_of(json_text.read(line) for line in lines if line.startswith("{"))
+    entries: "list[Any]" = [json_text.read(line) for line in lines if line.startswith("{")]
+    return runs_of(entries)
 
 
 def runs_of(entries: "Iterable[dict[str, Any]]") -> "list[dict[str, Any]]":
