@@ -6,6 +6,7 @@ The host's side is in `remote.file_watch` and `remote.module_utils.baseline_item
 from __future__ import annotations
 
 import json
+import math
 import posixpath
 import stat
 import time
@@ -128,7 +129,7 @@ class Scan(NamedTuple):
 
     route: JsonObject
     identity: JsonObject
-    reports: tuple[bytes, str]
+    reports: tuple[bytes, bytes]
     began: float
     skew: float
 
@@ -140,7 +141,7 @@ class Scan(NamedTuple):
 
         with decoding():
             of_files: Any = json.loads(zlib.decompressobj().decompress(self.reports[0], _MAX_REPORT))
-            of_items: Any = json.loads(self.reports[1])
+            of_items: Any = json.loads(zlib.decompress(self.reports[1]))
             files: dict[str, FileState] = {}
             times = {name: float(moment) for name, moment in of_items["times"].items()}
             for path, (mode, owner, group, digest, version, changed, jobs) in of_files["files"].items():
@@ -199,9 +200,12 @@ class Scanner:
         items = await call_internal(remote, "baseline_items", args | {"system": watches_system(self.directories)})
         with decoding():
             clock = float(items["clock"])
+            of_items = zlib.compress(items["report"].encode(), 1)  # the controller holds those of all machines
+        if not math.isfinite(clock):
+            raise RunnerError(_INVALID)
         skew = clock - min(max(asked, clock), time.time())  # none, if the host's time lies within the call
         watch = FileWatch({"directories": self.directories, "manifest": self.ignored})
         finding = await examine(cast("TaskRemote", remote).with_watch(watch), *observing_call(()), Terms(identify=True))
         if not watch.reports:
             raise RunnerError(_INVALID)
-        return Scan(self.route, finding.machine, (watch.reports[0], items["report"]), clock, skew)
+        return Scan(self.route, finding.machine, (watch.reports[0], of_items), clock, skew)
