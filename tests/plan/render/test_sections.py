@@ -148,7 +148,7 @@ def test_drift_is_grouped_by_change(write):
     def report(host):
         mode = {"name": "mode", "applied": "0644", "found": "0777" if host == "web003" else "0600"}
         path = {"kind": "path", "id": "/etc/a", "scope": host, "drift": "changed", "tasks": ["Task"], "for_hosts": []}
-        return {"status": "probed", "drifted": [{**path, "attributes": [mode]}], "not_probed": []}
+        return {"status": "probed", "drifted": [{**path, "attributes": [mode], "stacks": []}], "not_probed": []}
 
     hosts, parts = {host: report(host) for host in WEB}, []
     document = {"hosts": hosts, "not_in_inventory": [], "totals": {"drifted": 100}, "accepted": False}

@@ -10,6 +10,7 @@ from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
+from pyplay.cli.usage import HintedUsageError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -52,8 +53,9 @@ def command(**params: Any) -> int:
     With --accept, a PATH is a file, a directory, a pattern, a name such as user:bob or package:strace, or a run's id.
     """
     if params["accepted_paths"] and not params["accept"]:
-        message = f"a path needs --accept, but got '{params['accepted_paths'][0]}'; to select a playbook, use --stack"
-        raise click.UsageError(message)
+        problem = f"'{params['accepted_paths'][0]}' needs --accept"
+        hint = "drift needs no playbook; to check only one playbook, run `pyplay drift --stack PLAYBOOK`"
+        raise HintedUsageError(problem, hint, click.get_current_context())
     return report_drift(params, accepts=params["accept"], is_strict=params["strict"])
 
 
