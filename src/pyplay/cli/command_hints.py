@@ -91,7 +91,6 @@ _MISSING_ARGUMENT_ADVICE = {
 }
 _EXTRA_ARGUMENT_ADVICE = {
     "pyplay adhoc": "write `pyplay adhoc PATTERN -m MODULE -a 'ARGUMENTS'`, with the arguments in quotes",
-    "pyplay drift": "drift needs no playbook; to check only one playbook, run `pyplay drift --stack PLAYBOOK`",
 }
 _ADHOC_OPTIONS = ("-m", "--module-name", "-a", "--args")
 

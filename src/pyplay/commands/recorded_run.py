@@ -6,6 +6,7 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.calls.worker_session import LastingRun
 from pyplay.lifecycle.modes import plain_mode
 from pyplay.recording.controller.hosts import hosts_of, resolve_intents, review_machines
 from pyplay.recording.controller.opening import (
@@ -15,8 +16,9 @@ from pyplay.recording.controller.opening import (
 )
 from pyplay.recording.controller.rebuilt_hosts import forget_rebuilt
 from pyplay.recording.controller.recorded_runs import Recording, join_stack
+from pyplay.recording.controller.run_scans import RunScans
 from pyplay.removal.api import restricting_option
-from pyplay.run.runs import run_playbooks
+from pyplay.run.runs import start_workers
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -29,11 +31,13 @@ if TYPE_CHECKING:
 
 
 @contextmanager
-def _observing(recording: Recording, observer: Observer) -> Generator[Observer]:
+def _observing(recording: Recording, run: LastingRun, observer: Observer) -> Generator[Observer]:
     """Begin `recording` only when the workers are starting, so that the run does not wait for that disk write."""
     recording.begin()
-    with recording.observing(observer) as combined_observer:
+    scans = RunScans(observer, run, recording.ledger, recording.stack)
+    with recording.observing(scans) as combined_observer:
         yield combined_observer
+    scans.end()
 
 
 def run_recorded(
@@ -45,7 +49,7 @@ def run_recorded(
 ) -> int:
     """Run the playbooks without a plan, record their changes, and return the exit code. No lock is taken.
 
-    `options` are passed to `run_playbooks`.
+    `options` are passed to `LastingRun.run`.
     """
     with closing(open_ledger(project)) as ledger:
         stack = stack_of(project)
@@ -53,9 +57,8 @@ def run_recorded(
         resolve_intents(project, ledger)
         recording = Recording(project, ledger, stack, "run")
         mode = partial(plain_mode, recording.recorder.ledger_view)
-        code = run_playbooks(
-            project, console, playbooks, zygote, mode=mode, observing=partial(_observing, recording), **options
-        )
+        with closing(LastingRun(project, start_workers(project, console, playbooks, zygote, mode=mode))) as run:
+            code = run.run(project, console, playbooks, observing=partial(_observing, recording, run), **options)
         recording.recorder.taint_triggered()
         recording.end(wants_all=True)
         if code == 0 and not restricting_option(project):

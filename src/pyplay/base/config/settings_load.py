@@ -503,7 +503,8 @@ class _ValueParser:
 
     @staticmethod
     def _list(row: Setting, text: str, source: str) -> tuple[str, ...]:
-        items = tuple(part for part in (_unquote(word.strip()) for word in text.split(",")) if part)
+        words = re.split(r"[,\n]", text) if row.is_only_ours else text.split(",")
+        items = tuple(part for part in (_unquote(word.strip()) for word in words) if part)
         if row.absolute and not all(item.startswith("/") for item in items):
             hint = "separate the paths with commas; for an empty list, leave the value empty"
             raise InvalidValueError(source, "a list of absolute paths", text, hint)

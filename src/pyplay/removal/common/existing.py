@@ -74,20 +74,25 @@ class ExistingResources:
     def _matching(self, entry: LedgerEntry) -> list[str]:
         if not self._names or entry.ownership is Ownership.OWNED:
             return []
-        texts = _task_names(entry) | _role_names(entry)
-        matching = [
-            name
-            for name in self._names
-            if _matches_key(entry, name) or any(matches_pattern(text, name) for text in texts)
-        ]
+        matching = _names_matching(entry, self._names)
         self._used.update(matching)
         return matching
 
-    def notes(self, expected: Iterable[str]) -> Iterator[str]:
-        """Yield a line for each of the `expected` names that has matched nothing so far."""
+    def notes(self, expected: Iterable[str], settings: Iterable[str] = ()) -> Iterator[str]:
+        """Yield a line for each of the `expected` names that has matched nothing so far.
+
+        The names in `settings` are for future prunes too, so it is enough that they match any entry of the ledger.
+        """
         for name in expected:
             if name not in self._used:
                 yield f"--prune-existing '{name}' matches no orphan that existed before the first apply."
+        unknown = set(settings) - self._used
+        scopes = iter(self._ledger.scopes(None) if unknown else ())
+        while unknown and (scope := next(scopes, None)) is not None:
+            for entry in self._ledger.entries_without_members(scope).values():
+                unknown.difference_update(_names_matching(entry, unknown))
+        for name in sorted(unknown):
+            yield f"'{name}' in the setting prune_existing matches no role, task or resource in the ledger."
 
     def applied_to(self, removal: Removal) -> Removal:
         """Return `removal`, changed so that it deletes its resource if the names allow that."""
@@ -180,6 +185,11 @@ def _is_removable(removal: Removal) -> bool:
 
 def _is_file(entry: LedgerEntry) -> bool:
     return entry.key.kind == "path" and (entry.attributes or {}).get("type") not in ("directory", "link")
+
+
+def _names_matching(entry: LedgerEntry, names: Iterable[str]) -> list[str]:
+    texts = _task_names(entry) | _role_names(entry)
+    return [name for name in names if _matches_key(entry, name) or any(matches_pattern(text, name) for text in texts)]
 
 
 def _task_names(entry: LedgerEntry) -> set[str]:

@@ -6,6 +6,7 @@ The ledger can only propose a removal. The host knows whether the resource has b
 from __future__ import annotations
 
 import json
+import re
 from collections import defaultdict
 from functools import cache, partial
 from itertools import chain
@@ -81,9 +82,10 @@ def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
     observed = cache(partial(ObservedFiles, ledger))
     for removal in removals:
         former, applied = removal.former or {}, removal.entry.attributes or {}
-        if removal.key.kind != "path" or not (removal.changes and former.get("mode") and applied.get("mode")):
+        has_modes = all(re.fullmatch(r"[0-7]{1,5}", str(each.get("mode"))) for each in (former, applied))
+        if removal.key.kind != "path" or not (removal.changes and has_modes):
             continue
-        mode = f"{int(former['mode'], 8) & int(applied['mode'], 8):04o}"
+        mode = f"{int(str(former['mode']), 8) & int(str(applied['mode']), 8):04o}"
         if mode != former["mode"] and removal.key.identity in observed(removal.key.scope).created:
             # An undo may also restore a mode that a task of an earlier run has set.
             original = ledger.find([removal.key]).get(removal.key, removal.entry).original or {}

@@ -113,7 +113,7 @@ def search_ledger(
     ]
     notes += left_note(left)
     if prunes:
-        notes += existing.notes(project.request.prune_existing)
+        notes += existing.notes(project.request.prune_existing, project.settings.prune_existing)
         notes += stack_notes(project, ledger, basis.stack, removals)
         notes += _untracked_modules_note(plan)
     unwanted += ((removal.claim.host, removal.claim.order) for removal in removals if removal.revoked)

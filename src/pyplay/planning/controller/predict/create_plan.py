@@ -57,6 +57,7 @@ from pyplay.recording.controller.opening import (
     uses_ledger,
 )
 from pyplay.recording.controller.pending_work import ended_units, in_ledger, loads_among, pending_store
+from pyplay.recording.controller.plan_drift import warn_of_drift
 from pyplay.recording.controller.rollouts import latest_rollouts
 from pyplay.recording.controller.sources import sources_of
 from pyplay.recording.controller.step_signatures import AppliedSteps
@@ -245,6 +246,8 @@ class _LedgerPlanning:
             checkout=checkout,
         )
         plan = with_removals(project, self._console, ledger, replace(plan, ledger=basis), basis, trace=trace)
+        if not (self._view.holding or project.request.no_refresh):
+            warn_of_drift(project, ledger, stack, plan)
         for warning in unmet_requests(plan, requested) if requested else ():
             project.warn(warning)
         return plan
