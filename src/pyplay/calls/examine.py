@@ -230,7 +230,7 @@ async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None
 async def _examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
     if isinstance(remote, TaskRemote) and remote.request.core:  # ansible-core executes the task
         return await _examine_handed_over(remote, name, args, terms, **call_options)
-    examiner = call_options["examiner"] = _Examiner(args, terms)
+    examiner = call_options["examiner"] = Examiner(args, terms)
     result = await remote.module(name, args, **call_options)
     return examiner.finding(result, remote)
 
@@ -255,7 +255,7 @@ async def _examine_handed_over(
     return Finding(await remote.module(name, args, **call_options))
 
 
-class _Examiner:
+class Examiner:
     """Prepares the module and the terms for one call, and validates the answer. Implements `remote.Examiner`."""
 
     def __init__(self, args: ModuleOptions, terms: Terms) -> None:

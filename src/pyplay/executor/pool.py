@@ -25,6 +25,7 @@ from pyplay.executor.wire import (
     CancelAll,
     CloseDown,
     CloseSpare,
+    Disturbed,
     PromptAnswer,
     PromptRequest,
     Records,
@@ -40,7 +41,16 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.secrets import Derived, Hidden
 from pyplay.tasks.contract.executor import Notice, Progress, StoppedTask, WorkerLost
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
-from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
+from pyplay.tasks.contract.messages import (
+    Activity,
+    ItemResult,
+    JobReport,
+    LoginRound,
+    LoopStart,
+    OutputLines,
+    Round,
+    TaskResult,
+)
 from pyplay.tasks.contract.terminal import Aborted, ControllerTerminal
 
 if TYPE_CHECKING:
@@ -115,6 +125,7 @@ class WorkerPool:
         self._prompt_requests: deque[tuple[_Worker, PromptRequest]] = deque()
         self._cached_answers: dict[str, str | None] = {}  # answers to questions that are asked only once
         self._zygote: Zygote | None = None
+        self._disturbances = 0  # see `tasks.lookahead.early_answers`
 
         self._spare: SpareWorkers | None = None
         self._may_be_kept = False  # until a worker is cancelled or dies
@@ -172,10 +183,10 @@ class WorkerPool:
             hosts_by_worker = {0: [*work.hosts]}
         for index, hosts in hosts_by_worker.items():
             worker = self._worker(index)  # forking here lets one worker start its hosts while the next is forked
-            for host in hosts:
+            for host in () if isinstance(work, LoginRound) else hosts:
                 worker.running[host, work.task_id] = False
             worker_round = work if len(hosts) == len(work.hosts) else replace(work, hosts=tuple(hosts))
-            self._send(worker, self._encode(RunRound(worker_round, self._secrets.hidden_names)))
+            self._send(worker, self._encode(RunRound(worker_round, self._secrets.hidden_names, self._disturbances)))
 
     @property
     def has_answers(self) -> bool:
@@ -367,6 +378,8 @@ class WorkerPool:
             inputs.variables_read.update(message.names)
         elif isinstance(message, Secrets):
             self._learn_secrets(message.texts)
+        elif isinstance(message, Disturbed):
+            self._disturbances += 1
         elif isinstance(message, Stopped):
             worker.stopped = message.tasks
         else:
@@ -405,6 +418,7 @@ class WorkerPool:
     def _replace_dead_worker(self, worker: _Worker) -> None:
         """Replace a dead worker and report its unanswered tasks."""
         self._may_be_kept = False
+        self._disturbances += 1
         self._forget(worker)
         self._prompt_requests = deque(entry for entry in self._prompt_requests if entry[0] is not worker)
         end = self._reap(worker)

@@ -17,10 +17,19 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class RunRound:
-    """Run one task on some of this worker's hosts. For `hidden_names`, see `SecretTexts`."""
+    """Run one task on some of this worker's hosts. For `hidden_names`, see `SecretTexts`.
+
+    `disturbances` counts the `Disturbed` messages of all workers so far.
+    """
 
     round: Round
     hidden_names: frozenset[str] = frozenset()
+    disturbances: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Disturbed:
+    """Worker to controller: a host may have changed, so no worker may use the answers that it has read ahead."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -31,6 +31,7 @@ from pyplay.executor.wire import (
     CloseDown,
     CloseSpare,
     Define,
+    Disturbed,
     NewVariables,
     PromptAnswer,
     PromptRequest,
@@ -46,7 +47,7 @@ from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.executor import Notice, Progress
-from pyplay.tasks.contract.messages import HeldRound, TaskResult
+from pyplay.tasks.contract.messages import HeldRound, LoginRound, TaskResult
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.evaluate import Evaluator
 from pyplay.tasks.hand_over import HandOver
@@ -54,6 +55,7 @@ from pyplay.tasks.hosts.access import HostAccess
 from pyplay.tasks.lookahead.guard import run_without_suspending, running_ahead
 from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
 from pyplay.tasks.remote import TaskRemote
+from pyplay.tasks.run_mode import reads_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Coroutine, Sequence
@@ -219,6 +221,7 @@ def _assemble(
         vault=setup.vault,
         plays=setup.shared_tasks.plays,
         tasks=setup.shared_tasks.tasks,
+        early_answers=setup.mode.early_answers if reads_ahead(setup.settings, setup.options) else None,
         evaluator=Evaluator(setup.settings.template_timeout),
         remote=remote,
         emit=emit,
@@ -316,7 +319,11 @@ class Worker:
     async def take(self, message: Any) -> bool:
         """Handle a message; return False if it asks the worker to exit."""
         match message:
-            case RunRound(work, hidden_names):
+            case RunRound(LoginRound() as work):
+                self._log_in(work)
+            case RunRound(work, hidden_names, disturbances):
+                if self._context.early_answers is not None:
+                    self._context.early_answers.reported_disturbances = disturbances
                 self._setup.environment.secrets.hidden_names = hidden_names
                 await self._begin(work)
             case Define():
@@ -388,6 +395,13 @@ class Worker:
             self._interruption = asyncio.create_task(report(stopped))
         return self._interruption
 
+    def _log_in(self, work: LoginRound) -> None:
+        from pyplay.tasks.lookahead.logins import log_in_early  # noqa: PLC0415  # only a plan needs it
+
+        self._setup.follow(work.position)
+        for host in work.hosts:
+            log_in_early(self._context, self._access, self._setup.shared_tasks.tasks[work.task_id], host)
+
     async def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)
         self._setup.before_round(work)
@@ -406,9 +420,10 @@ class Worker:
                 return
             if self._setup.progress:
                 self._outbox.put(Progress(host, task.id))
+            disturbances = self._own_disturbances
             may_end_now = task.when or is_synchronous
             if may_end_now and (result := self._run_now(mode, task, host, is_synchronous=is_synchronous)):
-                self._outbox.put(result)
+                self._send_result(task, result, disturbances)
             else:
                 self._spawn(self._run(mode, task, host, work), (host, task.id))
 
@@ -427,10 +442,25 @@ class Worker:
     async def _run(self, mode: RunMode, task: Task, host: str, work: Round) -> None:
         """Run `task` on `host`, and send its result."""
         gate = getattr(work, "gate", self._gate)  # a `finished_items.ResumedRound` has its own
+        disturbances = self._own_disturbances
         try:
-            self._outbox.put(await mode.task_run(self._context, task, host, gate).run())
+            result = await mode.task_run(self._context, task, host, gate).run()
         except AuthorError as error:  # one of the host's vars files cannot be read
-            self._outbox.put(TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True))
+            result = TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True)
+        self._send_result(task, result, disturbances)
+
+    @property
+    def _own_disturbances(self) -> int:
+        early_answers = self._context.early_answers
+        return 0 if early_answers is None else early_answers.own_disturbances
+
+    def _send_result(self, task: Task, result: TaskResult, disturbances_before: int) -> None:
+        """Send `result`. If a host may have changed while its task ran, say so first."""
+        if self._context.early_answers is not None:
+            self._context.early_answers.task_ended(task, result)
+        if self._own_disturbances != disturbances_before:
+            self._outbox.put(Disturbed())
+        self._outbox.put(result)
 
     def _spawn(self, work: Coroutine[Any, Any, None], answer_for: tuple[str, int] | None = None) -> None:
         """Run the coroutine `work` in the background. If it runs a task, `answer_for` is the pair (host, task id)."""

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.file_watch import FileWatch
     from pyplay.tasks.gate import Gate
     from pyplay.tasks.hand_over import Choice, HandOver
+    from pyplay.tasks.lookahead.early_answers import EarlyAnswers
     from pyplay.transport.shipping.call_status import CallStatus
     from pyplay.transport.shipping.search import ModuleSearch
 
@@ -106,6 +107,7 @@ class TaskContext:
     prompter: Prompter
     sleep: Callable[[float], Awaitable[Any]]
     tasks: Mapping[int, Task] = field(default_factory=dict[int, "Task"])  # all that are loaded so far, by id
+    early_answers: EarlyAnswers | None = None  # only if the run reads ahead
     engines: EngineSettings = field(default_factory=EngineSettings)
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)

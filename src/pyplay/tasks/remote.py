@@ -43,7 +43,7 @@ from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.sanitizer import add_deprecators
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
+    from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
     from contextlib import AbstractAsyncContextManager, AbstractContextManager
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
@@ -75,6 +75,10 @@ class Examiner(Protocol):
     def __call__(self, module: BuiltModule, access: HostAccess) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return the extended module, and the extra instructions for the host (None for a plain call)."""
         ...
+
+
+type EarlyAnswer = Callable[[RunnerClient, ModuleCall], Awaitable[CallResult | None]]
+"""Returns the answer to a call that has been sent before its task was reached, if any (see `calls.read_ahead`)."""
 
 
 class Device(Protocol):
@@ -137,6 +141,7 @@ class TaskRemote:
         sink: Callable[[bytes], None] | None = None,
         main: bool = False,
         examiner: Examiner | None = None,
+        early_answer: EarlyAnswer | None = None,
     ) -> Result:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         if self._request.core:
@@ -192,25 +197,23 @@ class TaskRemote:
                 self._access.job_facts[job.jid] = fact_rule(self._request, self._access, name, module, args)
                 self._access.calls.note_job(self._request.owner, self._request.task.id)
             watch = self._watch_for(args, blobs, check_mode=check_mode)
-            call = runner.prepare(
+            call = self.prepare(
+                runner,
                 module,
                 module_args,
                 blobs=blobs,
                 sink=sink,
                 on_line=live.take_message if live else None,
-                environment=self._resolver.environment,
                 interpreters=interpreters,
                 job=job,
                 terms=terms,
-                terminal=destination.start.use_tty and not destination.start.pipelining,
-                quota=self.quota,
-                changes=self._context.changes.get(self._request.target, 0),
                 keeps_login=self._is_held or "ends" in watch,  # a new Runner could not end the watch
                 watch=watch,
             )
             if runs_command:  # the next item may be sent before this one's result is here
                 self._count_change()
-            result = await self._send(call, runner, destination, live)
+            answer = await early_answer(runner, call) if early_answer else None
+            result = await (self.accept(answer) if answer else self._send(call, module_args, runner, destination, live))
             effect.update(changed=result.get("changed") or result.get("failed"))
         if result.get("changed") and not runs_command:
             self._count_change()
@@ -221,6 +224,19 @@ class TaskRemote:
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result
+
+    def prepare(self, runner: RunnerClient, module: BuiltModule, args: ModuleOptions, **options: Any) -> ModuleCall:
+        """Return `runner.prepare(...)` with the options that all calls of this task have."""
+        start = self.destination.start
+        return runner.prepare(
+            module,
+            args,
+            environment=self._resolver.environment,
+            terminal=start.use_tty and not start.pipelining,
+            quota=self.quota,
+            changes=self._context.changes.get(self._request.target, 0),
+            **options,
+        )
 
     def with_watch(self, watch: FileWatch) -> TaskRemote:
         """Return a remote whose calls are real ones, and have `watch`."""
@@ -235,7 +251,20 @@ class TaskRemote:
         request.watch.inputs.extend((args, self._resolver.environment, blobs))
         return request.watch.request
 
-    async def _send(
+    def _send(
+        self,
+        call: ModuleCall,
+        args: ModuleOptions,
+        runner: RunnerClient,
+        destination: Destination,
+        live: LiveOutput | None,
+    ) -> Awaitable[Result]:
+        """Send a call with `args`. If it may change the host, the answers that were read ahead are discarded."""
+        sending = self._send_through_gate(call, runner, destination, live)
+        early_answers = self._context.early_answers
+        return sending if early_answers is None else early_answers.watch(call.module, args, sending)
+
+    async def _send_through_gate(
         self, call: ModuleCall, runner: RunnerClient, destination: Destination, live: LiveOutput | None
     ) -> Result:
         """Send a call once the gate lets it pass, and return its result."""
@@ -279,6 +308,8 @@ class TaskRemote:
         from pyplay.tasks.ansible_core.remote import CoreRemote  # noqa: PLC0415  # few tasks are handed over
 
         self._check_lost()
+        if self._context.early_answers is not None:
+            self._context.early_answers.disturb()
         return CoreRemote(self._request, self._context, self._access, self._resolver)
 
     async def _runner(self, destination: Destination) -> RunnerClient:
@@ -371,7 +402,7 @@ class TaskRemote:
         return await connection.start(argv)
 
     async def accept(self, answer: CallResult) -> Result:
-        """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""
+        """Count and parse the output of a module that was not sent by this remote. Raises RunnerError."""
         self.quota.take(cost_of(answer.stdout) + cost_of(answer.stderr))
         return await parse_answer(answer, self._secrets, self._context.evaluator)
 

@@ -10,10 +10,13 @@ from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.read_hook import Call
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.contract.messages import Round, TaskResult
+    from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 
 
 class RunnableTask(Protocol):
@@ -31,8 +34,10 @@ class RunnableTask(Protocol):
 class RunMode:
     """Decides how a worker runs tasks. This class runs them as they are; `planning` has the other modes.
 
-    Each worker has its own copy.
+    Each worker has its own copy. That of a plan or an apply has `early_answers`.
     """
+
+    early_answers: EarlyAnswers | None = None
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of a lookup, filter or test. See `read_hook.Reader`."""
@@ -47,3 +52,8 @@ class RunMode:
 
 
 PLAIN_MODE = RunMode()
+
+
+def reads_ahead(settings: Settings, options: RunOptions) -> bool:
+    """Whether a plan or an apply contacts hosts before their tasks are reached."""
+    return settings.send_ahead and settings.executor == "local" and not options.step

@@ -4,13 +4,15 @@ import re
 import shutil
 
 import pytest
-from random_projects.applies import APPLY, drop_failing_tasks, files_left, outcome, working_project
+from random_projects.applies import APPLY, RECAP, drop_failing_tasks, files_left, outcome, working_project
 from random_projects.controller_reads import reading_project
+from random_projects.converged_hosts import converged_site
 from random_projects.dependent_hosts import WEB, site
 from random_projects.file_tasks import file_project
 from random_projects.generate import project
 from random_projects.repeats import with_repeats
 from seeds import seeds
+from tapped_hosts import tapped_hosts
 
 NAMED_TASK = re.compile(r"\[(task \d+\.)")
 CHANGED_TASK = re.compile(rf"^TASK {NAMED_TASK.pattern}.*\nchanged:", re.MULTILINE)
@@ -46,6 +48,29 @@ def test_tasks_read_what_earlier_ones_have_written_on_the_controller(pyplay, see
         # Only of a task that the plan has listed as uncertain may the details come as news.
         news = NAMED_TASK.findall(run.partition("but not shown as a change in the plan")[2])
         assert set(news) <= set(UNCERTAIN_TASK.findall(plan)), output
+
+
+@pytest.mark.parametrize("seed", seeds(range(4), fresh=20))
+def test_an_apply_that_reads_ahead_ends_as_a_run(pyplay, tmp_path_factory, seed):
+    """The hosts are converged. Commands and delegated tasks then change files that later tasks manage."""
+    converged = tmp_path_factory.mktemp("converged")
+
+    def disturbed(*command, **environ):
+        shutil.rmtree(pyplay.root)
+        shutil.copytree(converged, pyplay.root)
+        done = pyplay(*command, *hosts.inventory, "site.yml", "-e", "disturbs=yes", **environ)
+        return (done.code, RECAP.findall(done.out), files_left(pyplay.root)), done.out + done.err
+
+    with tapped_hosts(tmp_path_factory.mktemp("hosts"), 2) as hosts:
+        pyplay.write(converged_site(seed))
+        first = pyplay(*APPLY, *hosts.inventory, "site.yml")
+        assert first.code == 0, first.out + first.err
+        shutil.copytree(pyplay.root, converged, dirs_exist_ok=True)
+        ran, _ = disturbed()
+        hosts.take_calls()
+        applied, output = disturbed(*APPLY)
+        assert hosts.take_calls().early_rechecks > 0
+        assert (applied, ran[0]) == (ran, 0), output
 
 
 @pytest.mark.sample(4)

@@ -304,6 +304,10 @@ class ItemRecorder:
             protections = self.ledger_view.protections
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
         identifying_call = call._replace(options={**call.options, "identify": True})  # the host adds its machine id
+        if self.item.context.early_answers and not (self.ledger_view.records or self.ledger_view.trusts):
+            identifying_call = await self.ledger_view.last_calls.reading_ahead(
+                self.item, self.claimant, identifying_call
+            )
         try:
             finding = known_finding() if known_finding else await self._unless_held(identifying_call, examiner)
         except (HostUnreachable, RunnerError, asyncio.CancelledError) as error:

@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from pyplay.plan.model.steps import Step
     from pyplay.recording.worker.holding import Holding
     from pyplay.recording.worker.intent_writer import GroupCommit
+    from pyplay.recording.worker.last_calls import LastCalls
     from pyplay.recording.worker.protection import Protections
     from pyplay.recording.worker.recorded_answers import RecordedAnswers
     from pyplay.recording.worker.recorded_ids import RecordedIds
@@ -110,6 +111,13 @@ class LedgerView:
         from pyplay.recording.worker import recorded_answers  # noqa: PLC0415  # only `--no-refresh` needs it
 
         return recorded_answers.RecordedAnswers(self.ledger, self.stack)
+
+    @cached_property
+    def last_calls(self) -> LastCalls:
+        """The calls that a plan expects its tasks to make."""
+        from pyplay.recording.worker import last_calls  # noqa: PLC0415  # only a plan needs it
+
+        return last_calls.LastCalls(self)
 
     def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
         """For `--no-refresh`, return the resources that a task has last applied with `args`, if still valid."""

@@ -23,19 +23,19 @@ class RoundReads:
     def __init__(self, ledger: Ledger, entries: Entries) -> None:
         self._ledger = ledger
         self._entries = entries
-        self._round: Sequence[str] = ()  # the hosts that have started last
+        self.hosts: Sequence[str] = ()  # the hosts that have started last
         self._were_read: set[str] = set()
         self._group: set[str] = set()  # the hosts that `_view` has. Only the latest view is kept, to save memory.
         self._view = ledger
 
     def begin(self, hosts: Sequence[str]) -> None:
         """Note that `hosts` start a task."""
-        self._round = hosts
+        self.hosts = hosts
 
     def view_for(self, scope: str) -> Ledger:
         """Return the view through which to read `scope`."""
-        if scope in self._round and scope not in self._were_read:
-            unread = [str.__str__(host) for host in (scope, *self._round) if host not in self._were_read]
+        if scope in self.hosts and scope not in self._were_read:
+            unread = [str.__str__(host) for host in (scope, *self.hosts) if host not in self._were_read]
             self._group = set(unread[: GROUP_SIZE + 1])
             self._were_read |= self._group
             records = {(MACHINE, name) for name in self._group}

@@ -53,6 +53,7 @@ class ReadLoggingMode(RunMode):
 
     def __init__(self, mode: RunMode) -> None:
         self._mode = mode
+        self.early_answers = mode.early_answers
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Pass `call` on to the inner mode."""

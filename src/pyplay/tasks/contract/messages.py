@@ -43,6 +43,11 @@ class HeldRound(Round):
 
 
 @dataclass(frozen=True, slots=True)
+class LoginRound(Round):
+    """A request to log in to the hosts as the task will, without running it. It gets no answer."""
+
+
+@dataclass(frozen=True, slots=True)
 class LoopStart:
     """The `loop_progress.digest` of each item of a loop that is about to run. It precedes the loop's results."""
 

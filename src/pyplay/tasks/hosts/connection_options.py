@@ -103,6 +103,11 @@ class Destination:
         """The user that modules run as, or "" if the options do not say."""
         return self.connection.user or "" if self.become is None else self.become.user
 
+    @property
+    def has_lasting_login(self) -> bool:
+        """Whether its tasks share one SSH login and one Runner."""
+        return self.connection.kind in LOGIN_KINDS and self.connection.plugin is None and not self.start.has_own_login
+
 
 class OptionReader:
     """Reads the connection and become options of one task on one host.

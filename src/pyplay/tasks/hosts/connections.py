@@ -65,6 +65,7 @@ class Connections:
         self._connections: dict[ConnectionOptions, Connection] = {}
         self._owners: dict[ConnectionOptions, set[str]] = {}
         self._runners: dict[Destination, asyncio.Task[RunnerClient]] = {}
+        self._early: set[Destination] = set()  # those of `start_early` that no task has asked for yet
         self._become_errors: dict[Destination, BecomeError] = {}
         self._login_limiter = LoginLimiter()
         self._interpreter_tasks: dict[str, int] = {}  # the task that reported each host's discovered interpreter
@@ -93,7 +94,10 @@ class Connections:
         starting = self._runners.get(destination)
         if starting is not None and _has_stopped_responding(starting):
             self._suspect.add(destination.connection)
-        if starting is None or not _is_usable(starting):
+        # The first task gets the error of an early login, since a second attempt might lock the account.
+        has_failed_early = destination in self._early and starting is not None and not _is_started(starting)
+        self._early.discard(destination)
+        if starting is None or not (has_failed_early or _is_usable(starting)):
             starting = self._runners[destination] = asyncio.create_task(
                 self._start_runner(destination, owner, starting)
             )
@@ -102,6 +106,13 @@ class Connections:
         except BecomeError as error:
             self._become_errors[destination] = error
             raise
+
+    def start_early(self, destination: Destination, owner: str) -> None:
+        """Begin to start the Runner that a task of `owner` will ask for, unless its connection has been used."""
+        if destination.connection not in self._owners:
+            self._owners[destination.connection] = {owner}
+            self._early.add(destination)
+            self._runners[destination] = asyncio.create_task(self._start_runner(destination, owner, None))
 
     async def log_in(self, destination: Destination, owner: str) -> None:
         """Log in, become the user of `destination` and start its Python, but no Runner. Raises as `runner` does."""

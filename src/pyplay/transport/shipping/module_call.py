@@ -15,6 +15,8 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.quota import Quota
 
 Blob = bytes | str  # content, or the path of a local file
+EARLY_PIPELINE = -2
+"""The pipeline of the calls that are sent before their tasks are reached. No task depends on their answers."""
 
 
 class RunnerStale(Exception):  # noqa: N818  # a normal answer, not an error

@@ -23,7 +23,7 @@ from pyplay.transport.shipping.call_encoder import CallEncoder
 from pyplay.transport.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.transport.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.transport.shipping.heartbeat import Heartbeat
-from pyplay.transport.shipping.module_call import CallHeld, ModuleCall, PipelinePlace, RunnerStale
+from pyplay.transport.shipping.module_call import EARLY_PIPELINE, CallHeld, ModuleCall, PipelinePlace, RunnerStale
 from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.upload import PIECE, Upload
@@ -141,8 +141,8 @@ class RunnerSession:
 
     @property
     def idle(self) -> bool:
-        """Whether no call is under way."""
-        return not self._calls
+        """Whether no call is under way, apart from early ones."""
+        return all(call.pipeline == EARLY_PIPELINE for call in self._calls.values())
 
     @property
     def host(self) -> str:

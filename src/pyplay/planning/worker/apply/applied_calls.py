@@ -108,6 +108,10 @@ class AppliedCalls:
             await self._intents.announce_unplanned(call)
         # With `brief`, the host may just confirm the plan. Its finding then `is_as_approved`.
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
+        if approved and self.step and self._checks.rechecks and call.args == approved.args:
+            finding = await self._checks.rechecks.finding(self._item, self.step, call, brief=brief)
+            if finding is not None:
+                return finding
         compared = approved
         if approved and self.may_be_changed_by_playbook and not brief:
             compared = _as_unsettled(approved)

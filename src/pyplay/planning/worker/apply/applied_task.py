@@ -47,6 +47,7 @@ if TYPE_CHECKING:
     from pyplay.language.variables.store import Store
     from pyplay.lifecycle.triggers import TaskRunFactory
     from pyplay.plan.model.approvals import Approvals
+    from pyplay.planning.worker.apply.rechecks import Rechecks
     from pyplay.planning.worker.apply.stopped_hosts import LostReads
     from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.worker.apply.unplanned import PlanExemption
@@ -70,6 +71,7 @@ class AppliedTask(TaskHooks):
         exemption: PlanExemption,
         action_run: TaskRunFactory | None,
         removals: RemovalCheck | None,
+        rechecks: Rechecks | None,
         lost_reads: LostReads,
         watch: TaskWatch,
         upcoming: Upcoming | None,
@@ -88,7 +90,16 @@ class AppliedTask(TaskHooks):
             run.base = tracker.watching(run.base)
         # Each item whose result differs from the plan's adds it to `rereads`.
         self._checks = TaskChecks(
-            run, approvals, options, exemption, tracker, {}, removals=removals, lost_reads=lost_reads, watch=watch
+            run,
+            approvals,
+            options,
+            exemption,
+            tracker,
+            {},
+            removals=removals,
+            rechecks=rechecks,
+            lost_reads=lost_reads,
+            watch=watch,
         )
         self._deviations = DeviationCheck(run, tracker, approvals) if tracker else None
 

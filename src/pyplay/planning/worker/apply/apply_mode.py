@@ -19,6 +19,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.plan.model.approvals import Approvals
 from pyplay.planning.worker.apply.applied_task import AppliedTask
 from pyplay.planning.worker.apply.comparing import ComparisonRun, ComparisonTerms
+from pyplay.planning.worker.apply.rechecks import Rechecks
 from pyplay.planning.worker.apply.stopped_hosts import LostReads
 from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.worker.apply.unplanned import PlanExemption, read_in_apply
@@ -27,6 +28,7 @@ from pyplay.planning.worker.observe.task_watch import TaskWatch
 from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.contract.comparison import ComparisonRound
 from pyplay.tasks.contract.uncertainty import UncheckedRound
+from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
@@ -58,6 +60,7 @@ class ApplyMode(RunMode):
         self._options = options
         self._tasks = list(tasks)
         self.ledger_view = ledger_view
+        self.early_answers = self._early_answers = EarlyAnswers()
         # The rounds that `begin` keeps for `task_run`, by host and task id.
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
         self._open_ended_rounds: dict[tuple[str, int], UncheckedRound] = {}
@@ -71,11 +74,16 @@ class ApplyMode(RunMode):
         return RemovalCheck(self._approvals) if self._options.strict else None
 
     @cached_property
+    def _rechecks(self) -> Rechecks | None:
+        return None if self._options.no_refresh else Rechecks(self._approvals)
+
+    @cached_property
     def _overlaps(self) -> Overlaps:
         return Overlaps()
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of `call`, which is a lookup, filter or test."""
+        self._early_answers.note_read(call)
         return read_in_apply(
             call, compute, self._baselines, strict=self._options.strict, task_log=self._options.task_log
         )
@@ -141,6 +149,7 @@ class ApplyMode(RunMode):
             exemption=exemption,
             action_run=action_run,
             removals=self._removals,
+            rechecks=self._rechecks,
             lost_reads=LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ()),
             watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
             upcoming=work and work.upcoming,

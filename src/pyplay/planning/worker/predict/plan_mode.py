@@ -43,6 +43,7 @@ from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.recording.worker.task_recorder import TaskRecorder
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
+from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 
@@ -84,6 +85,7 @@ class PlanMode(RunMode):
         self._earlier_results = earlier_results
         self.ledger_view = ledger_view
         self._only_shown = only_shown
+        self.early_answers = self._early_answers = EarlyAnswers()
         self._routes: dict[str, object] = {}  # by host: the last connection and become options that worked
         self._rounds: dict[str, PlanRound] = {}  # by host: its latest round
 
@@ -93,6 +95,7 @@ class PlanMode(RunMode):
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of a lookup, filter or test. Raises UnknownUseError if only the apply can know it."""
+        self._early_answers.note_read(call)
         return planned_result(call, compute, self._journal)
 
     def begin(self, work: Round) -> None:
