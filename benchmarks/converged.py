@@ -16,8 +16,12 @@ import subprocess
 import sys
 import tempfile
 import time
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
 
 LAB = Path(__file__).resolve().parent.parent / "lab" / "lab"
 FLEET = Path(os.environ.get("LAB_DIR", "/var/tmp/lab")) / "fleet.ini"
@@ -82,22 +86,31 @@ def seconds_of(directory: Path, *words: str) -> float:
     return time.monotonic() - began
 
 
-def measure(column: Column, rows: list[Row], tasks: int, repeat: int) -> list[float]:
-    """Return the seconds of a regular run, and then those of each of `rows`."""
+@contextmanager
+def fleet_of(column: Column) -> Iterator[None]:
+    """Replace the lab's fleet with that of `column`, and stop it afterwards."""
     distance = ["--rtt", str(column.milliseconds)] if column.milliseconds else []
     subprocess.run([LAB, "fleet", str(column.hosts), *distance], check=True, stdout=subprocess.DEVNULL)
     try:
-        with tempfile.TemporaryDirectory() as name:
-            directory = Path(name)
-            write_project(directory, tasks, 0)  # one batch converges faster
-            seconds_of(directory, *ROWS["apply"].words)
-            write_project(directory, tasks, column.serial)
-            run = statistics.median(seconds_of(directory) for _ in range(repeat))
-            # The rows are to follow an apply of this very playbook.
-            seconds_of(directory, *ROWS["apply"].words)
-            return [run, *(statistics.median(seconds_of(directory, *row.words) for _ in range(repeat)) for row in rows)]
+        yield
     finally:
         subprocess.run([LAB, "fleet", "down"], check=True, stdout=subprocess.DEVNULL)
+
+
+def measure(column: Column, rows: list[Row], options: argparse.Namespace) -> list[float]:
+    """Return the seconds of a regular run, and then those of each of `rows`."""
+    with nullcontext() if options.running_fleet else fleet_of(column), tempfile.TemporaryDirectory() as name:
+        directory = Path(name)
+
+        def median(*words: str) -> float:
+            return statistics.median(seconds_of(directory, *words) for _ in range(options.repeat))
+
+        write_project(directory, options.tasks, 0)  # one batch converges faster
+        seconds_of(directory, *ROWS["apply"].words)
+        write_project(directory, options.tasks, column.serial)
+        run = median()
+        seconds_of(directory, *ROWS["apply"].words)  # the rows are to follow an apply of this very playbook
+        return [run, *(median(*row.words) for row in rows)]
 
 
 def main() -> None:
@@ -107,10 +120,11 @@ def main() -> None:
     parser.add_argument("--columns", nargs="+", choices=COLUMNS, default=["distant", "nearby"])
     parser.add_argument("--tasks", type=int, default=30)
     parser.add_argument("--repeat", type=int, default=1)
+    parser.add_argument("--running-fleet", action="store_true", help="use the fleet as it is, whatever the column says")
     options = parser.parse_args()
     rows = [ROWS[name] for name in options.rows]
     columns = [COLUMNS[name] for name in options.columns]
-    measured = [measure(column, rows, options.tasks, options.repeat) for column in columns]
+    measured = [measure(column, rows, options) for column in columns]
     lines = [
         ["command", *(column.title for column in columns)],
         ["---", *("---:" for _ in columns)],

@@ -14,6 +14,7 @@ ROOT = Path(__file__).parents[1]
 COMMANDS = {
     "benchmarks/cluster.py --hosts 2": "ms a round",
     "benchmarks/cluster.py --fleet {lab}/fleet.ini --runs 1": "near, new, cluster",
+    "benchmarks/converged.py --running-fleet --columns nearby --rows plan --tasks 2": r"`plan` \| \d",
     "benchmarks/deployments.py --deployments 2 --files 2 --runs 1": "last / second",
     "benchmarks/flood.py raw": "MB",
     "benchmarks/graphs.py {lab}/inventory.ini h1 198.18.0.1 w1": "graph : linear",

@@ -20,12 +20,13 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions
     from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.lookahead.early_answers import EarlyAnswers
+    from pyplay.tasks.lookahead.early_answers import EarlyAnswers, Window
     from pyplay.tasks.parts import RemoteCall
     from pyplay.tasks.remote import TaskRemote
     from pyplay.transport.shipping.client import RunnerClient
     from pyplay.transport.shipping.module_call import ModuleCall
     from pyplay.transport.shipping.result import CallResult
+    from pyplay.transport.shipping.session import RunnerSession
 
 
 class ExpectedCall(NamedTuple):
@@ -70,26 +71,32 @@ class ReadAhead:
 
     async def __call__(self, runner: RunnerClient, call: ModuleCall) -> CallResult | None:
         """Send the next expected calls, and return the answer to `call`, or None if it must be sent after all."""
-        own = self._expected[self._position]
-        if self._is_used or own is None:  # a plan may probe a second time, with predictions
+        if self._is_used:  # a plan may probe a second time, with predictions
             return None
         self._is_used = True
         request = self._remote.request
         session = await runner.session()
         window = self._early_answers.window_at(request.owner, self._position)
-        internal = {name: value for name, value in arguments_of(call).items() if name.startswith("_ansible_")}
-        end = self._position + window.size
-        for position, expected in enumerate(self._expected[self._position : end], self._position):
-            if expected is None:
-                break
-            is_due = position not in window.calls and expected.route == own.route
-            if is_due and (prepared := self._prepare(expected, runner, internal)):
-                window.calls[position] = EarlyCall(session, prepared)
+        # Calls are sent in batches, which share packets, while the earlier ones keep the host busy.
+        if self._position not in window.calls or self._position + window.size // 2 >= window.end:
+            self._fill(window, runner, session, call)
         early = window.take(self._position)
         if early is None or not early.stands_for(session, call):
             return None
         with self._remote.access.calls.tracking(request.owner, request.task.id, early.call.status):
             return await early.answer()
+
+    def _fill(self, window: Window, runner: RunnerClient, session: RunnerSession, call: ModuleCall) -> None:
+        """Send the expected calls that `window` lacks, as far as they are for the same user as `call`."""
+        internal = {name: value for name, value in arguments_of(call).items() if name.startswith("_ansible_")}
+        route = cast("ExpectedCall", self._expected[self._position]).route
+        window.end = self._position + window.size
+        for position, expected in enumerate(self._expected[self._position : window.end], self._position):
+            if expected is None:
+                break
+            is_due = position not in window.calls and expected.route == route
+            if is_due and (prepared := self._prepare(expected, runner, internal)):
+                window.calls[position] = EarlyCall(session, prepared)
 
     def _prepare(self, expected: ExpectedCall, runner: RunnerClient, internal: ModuleOptions) -> ModuleCall | None:
         """Return `expected` in check mode, with the `internal` arguments. Return None unless its module is built in."""

@@ -147,11 +147,13 @@ class Window:
     Attributes:
         calls: Those that no task has taken yet, by their position among the host's expected calls.
         size: How far to read ahead. It shrinks if answers are discarded, so that a busy run wastes few calls.
+        end: The position up to which calls have last been sent.
     """
 
     def __init__(self) -> None:
         self.calls: dict[int, EarlyCall] = {}
         self.size = MAX_WINDOW
+        self.end = 0
         self._taken = 0
         self._disturbances = 0
 
