@@ -131,6 +131,19 @@ def test_a_host_is_read_again_after_a_wait(pyplay, hosts, command, wait):
     assert hosts.take_calls().early_rechecks >= 5  # e1 is asked twice for its last file
 
 
+def test_a_rollback_reads_ahead(pyplay, hosts, command):
+    unchanged = [*map(file, "abcdefghijkl")]
+    write_site(pyplay, [*unchanged, file("release")])
+    command("apply")
+    write_site(pyplay, [*unchanged, {"name": "Write release", "copy": {"dest": f"{TOP}.release", "content": "bad"}}])
+    command("apply")
+    hosts.take_calls()
+    done = pyplay("rollback", "--auto-approve")
+    assert (done.code, (pyplay.root / "e1.release").read_text()) == (0, "text"), done.out + done.err
+    calls = hosts.take_calls()
+    assert calls.early_rechecks == len(unchanged) > calls.in_turn
+
+
 def test_recorded_arguments_do_not_go_to_another_machine(pyplay, hosts, command):
     write_site(pyplay, [*map(file, "abc")])
     command("apply")

@@ -39,6 +39,8 @@ PREFETCHED = "prefetched"
 A recursive `copy` asks the host about all its files at once (`ItemParts.find_unchanged`). The call for a file that is
 already right then carries that answer, so that middleware need not ask again.
 """
+RECHECK = "recheck"
+"""In an apply, the keyword with a coroutine function that returns a call's finding from an early answer, or None."""
 
 
 class Conditions:

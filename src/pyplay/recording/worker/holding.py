@@ -26,7 +26,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.plan.model.traits import is_read, never_changed
 from pyplay.tasks.actions.base import NO_JOB_KEY
-from pyplay.tasks.parts import PREFETCHED
+from pyplay.tasks.parts import PREFETCHED, RECHECK
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
@@ -174,7 +174,8 @@ class Holding:
             probe = await examiner(call.call)
         else:
             known = {option: options[option] for option in ("blobs", PREFETCHED) if option in options}
-            probe = await examine(remote, name, args, Terms(identify=True), check_mode=True, **known)
+            rechecked = await options[RECHECK]() if RECHECK in options else None
+            probe = rechecked or await examine(remote, name, args, Terms(identify=True), check_mode=True, **known)
         resources = {call.key_of(each): each for each in probe.resources if each.change is not Change.READ}
         if not self._must_hold(call, probe, resources):
             finding = probe if call.is_probe else await examiner(call.call)

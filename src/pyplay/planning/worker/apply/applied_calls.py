@@ -19,8 +19,10 @@ from pyplay.plan.model.values import may_become
 from pyplay.plan.render.contradictions import describe_mismatch, edited_lines, has_same_state
 from pyplay.planning.worker.apply.intents import IntentWriter
 from pyplay.planning.worker.apply.observations import may_write_anywhere, planned_contents_of
+from pyplay.planning.worker.apply.rechecks import Recheck
 from pyplay.planning.worker.apply.task_checks import CAUSED_BY_PLAYBOOK, TaskChecks, contradiction
 from pyplay.planning.worker.predict.probes import without_uncertain_values
+from pyplay.tasks.parts import RECHECK
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -66,7 +68,8 @@ class AppliedCalls:
 
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make a call and record it, unless it went as planned and the ledger already has its step."""
-        finding = await self._recorder.send(call, self._examine)
+        recheck = Recheck(self._checks.planned_calls, self._item, self.step, call)
+        finding = await self._recorder.send(call._replace(options={**call.options, RECHECK: recheck}), self._examine)
         # `removals` checks for removals that the plan has not listed; see `unlisted_removals`.
         if self._checks.removals:
             self._checks.removals.note(self._recorder, call, finding)
@@ -88,6 +91,9 @@ class AppliedCalls:
 
     async def _examine(self, call: RemoteCall) -> Finding:
         """Send `call` along with its planned call. Raises HaltError if the host finds a contradiction."""
+        options = dict(call.options)
+        recheck: Recheck = options.pop(RECHECK)
+        call = call._replace(options=options)
         # Another call has found a contradiction. Calls can overlap, because the files of a tree are copied
         # concurrently.
         if self._halt is not None:
@@ -108,10 +114,8 @@ class AppliedCalls:
             await self._intents.announce_unplanned(call)
         # With `brief`, the host may just confirm the plan. Its finding then `is_as_approved`.
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
-        if approved and self.step and self._checks.rechecks and call.args == approved.args:
-            finding = await self._checks.rechecks.finding(self._item, self.step, call, brief=brief)
-            if finding is not None:
-                return finding
+        if approved and (finding := await recheck()):
+            return replace(finding, resources=approved.resources, is_as_approved=True) if brief else finding
         compared = approved
         if approved and self.may_be_changed_by_playbook and not brief:
             compared = _as_unsettled(approved)

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from pyplay.language.variables.store import Store
     from pyplay.lifecycle.triggers import TaskRunFactory
     from pyplay.plan.model.approvals import Approvals
-    from pyplay.planning.worker.apply.rechecks import Rechecks
+    from pyplay.planning.worker.apply.rechecks import PlannedCalls
     from pyplay.planning.worker.apply.stopped_hosts import LostReads
     from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.worker.apply.unplanned import PlanExemption
@@ -71,7 +71,7 @@ class AppliedTask(TaskHooks):
         exemption: PlanExemption,
         action_run: TaskRunFactory | None,
         removals: RemovalCheck | None,
-        rechecks: Rechecks | None,
+        planned_calls: PlannedCalls | None,
         lost_reads: LostReads,
         watch: TaskWatch,
         upcoming: Upcoming | None,
@@ -97,7 +97,7 @@ class AppliedTask(TaskHooks):
             tracker,
             {},
             removals=removals,
-            rechecks=rechecks,
+            planned_calls=planned_calls,
             lost_reads=lost_reads,
             watch=watch,
         )

@@ -19,7 +19,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.plan.model.approvals import Approvals
 from pyplay.planning.worker.apply.applied_task import AppliedTask
 from pyplay.planning.worker.apply.comparing import ComparisonRun, ComparisonTerms
-from pyplay.planning.worker.apply.rechecks import Rechecks
+from pyplay.planning.worker.apply.rechecks import PlannedCalls
 from pyplay.planning.worker.apply.stopped_hosts import LostReads
 from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.worker.apply.unplanned import PlanExemption, read_in_apply
@@ -74,8 +74,8 @@ class ApplyMode(RunMode):
         return RemovalCheck(self._approvals) if self._options.strict else None
 
     @cached_property
-    def _rechecks(self) -> Rechecks | None:
-        return None if self._options.no_refresh else Rechecks(self._approvals)
+    def _planned_calls(self) -> PlannedCalls | None:
+        return None if self._options.no_refresh else PlannedCalls(self._approvals)
 
     @cached_property
     def _overlaps(self) -> Overlaps:
@@ -149,7 +149,7 @@ class ApplyMode(RunMode):
             exemption=exemption,
             action_run=action_run,
             removals=self._removals,
-            rechecks=self._rechecks,
+            planned_calls=self._planned_calls,
             lost_reads=LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ()),
             watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
             upcoming=work and work.upcoming,

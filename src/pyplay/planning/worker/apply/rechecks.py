@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.dataclass import replace
 from pyplay.calls.examine import Finding, Terms, examine
 from pyplay.calls.read_ahead import ExpectedCall, ReadAhead, may_read_ahead
 from pyplay.language.playbook.action_table import traits_of
@@ -45,42 +44,15 @@ class _PlayCalls(NamedTuple):
     positions: Mapping[int, int]
 
 
-class Rechecks:
-    """Rechecks the steps of `approvals`."""
+class PlannedCalls:
+    """The calls that `approvals` expects to do nothing."""
 
     def __init__(self, approvals: Approvals) -> None:
         self._approvals = approvals
         self._by_host: dict[str, _PlayCalls] = {}  # of the latest play
 
-    async def finding(self, item: ItemRun, step: Step, call: RemoteCall, *, brief: bool) -> Finding | None:
-        """Return the finding of `call`, if an early answer shows that `step` has nothing to do. See `Terms.brief`."""
-        if not (_may_be_rechecked(step) and await may_read_ahead(item, call)):
-            return None
-        if uses_result(item.task) and not traits_of(call.name).exact_check:  # a real call may return other keys
-            return None
-        planned = self._calls_of(item.host, item.play.address)
-        position = planned.positions.get(id(step))
-        if position is None:
-            return None
-        read_ahead = ReadAhead(item, call.remote, planned.calls, position, _RECHECK)
-
-        async def early_answer(runner: RunnerClient, check: ModuleCall) -> CallResult:
-            answer = await read_ahead(runner, check)
-            if answer is None:
-                raise _NoEarlyAnswerError
-            return answer
-
-        options = {**call.options, "check_mode": True, "early_answer": early_answer}
-        try:
-            finding = await examine(call.remote, call.name, call.args, _RECHECK, **options)
-        except _NoEarlyAnswerError:
-            return None
-        approved = step.calls[0].resources
-        if finding.unsure or _states_of(finding.resources) != _states_of(approved):
-            return None
-        return replace(finding, resources=approved, is_as_approved=True) if brief else finding
-
-    def _calls_of(self, host: str, play: str) -> _PlayCalls:
+    def in_play(self, host: str, play: str) -> _PlayCalls:
+        """Return those of `host` in the play with this address."""
         if host in self._by_host and self._by_host[host].play == play:
             return self._by_host[host]
         calls: list[ExpectedCall | None] = []
@@ -95,6 +67,50 @@ class Rechecks:
                 calls.append(None)
         self._by_host[host] = _PlayCalls(play, calls, positions)
         return self._by_host[host]
+
+
+class Recheck:
+    """The recheck of `call`, which `item` makes for `step`. Without `planned_calls`, there is none."""
+
+    def __init__(self, planned_calls: PlannedCalls | None, item: ItemRun, step: Step | None, call: RemoteCall) -> None:
+        self._planned_calls = planned_calls
+        self._item = item
+        self._step = step
+        self._call = call
+        self._finding: Finding | None = None
+
+    async def __call__(self) -> Finding | None:
+        """Return the call's finding, if an early answer shows the resources as planned. A rollback asks twice."""
+        step, self._step = self._step, None
+        if step is not None and self._planned_calls is not None and await self._is_possible(step):
+            planned = self._planned_calls.in_play(self._item.host, self._item.play.address)
+            if (position := planned.positions.get(id(step))) is not None:
+                read_ahead = ReadAhead(self._item, self._call.remote, planned.calls, position, _RECHECK)
+                self._finding = await self._finding_from(read_ahead, step)
+        return self._finding
+
+    async def _is_possible(self, step: Step) -> bool:
+        if not _may_be_rechecked(step) or self._call.args != step.calls[0].args:
+            return False
+        if uses_result(self._item.task) and not traits_of(self._call.name).exact_check:
+            return False  # a real call may return other keys
+        return await may_read_ahead(self._item, self._call)
+
+    async def _finding_from(self, read_ahead: ReadAhead, step: Step) -> Finding | None:
+        async def early_answer(runner: RunnerClient, check: ModuleCall) -> CallResult:
+            answer = await read_ahead(runner, check)
+            if answer is None:
+                raise _NoEarlyAnswerError
+            return answer
+
+        remote, name, args, options = self._call
+        options = {**options, "check_mode": True, "early_answer": early_answer}
+        try:
+            finding = await examine(remote, name, args, _RECHECK, **options)
+        except _NoEarlyAnswerError:
+            return None
+        is_as_planned = not finding.unsure and _states_of(finding.resources) == _states_of(step.resources)
+        return finding if is_as_planned else None
 
 
 def _may_be_rechecked(step: Step) -> bool:

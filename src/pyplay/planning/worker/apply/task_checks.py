@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.plan.model.approvals import Approvals
     from pyplay.plan.model.steps import Step
-    from pyplay.planning.worker.apply.rechecks import Rechecks
+    from pyplay.planning.worker.apply.rechecks import PlannedCalls
     from pyplay.planning.worker.apply.rereads import Reread
     from pyplay.planning.worker.apply.stopped_hosts import LostReads
     from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
@@ -89,7 +89,7 @@ class TaskChecks:
         tracker: Finds the changed reads on which the task depends. None as long as no read has changed.
         rereads: By loop position, the results that differ from the plan. The items add them.
         removals: Under `strict`, stops the removals that the plan has not listed.
-        rechecks: Checks consecutive unchanged steps together. None under `no_refresh`.
+        planned_calls: The calls that may be rechecked together. None under `no_refresh`.
         lost_reads: Notices if the task reads a variable that a stopped host lacks.
         watch: Finds the files that change while the task runs.
     """
@@ -101,7 +101,7 @@ class TaskChecks:
     tracker: ReadTracker | None
     rereads: dict[int, Reread]
     removals: RemovalCheck | None
-    rechecks: Rechecks | None
+    planned_calls: PlannedCalls | None
     lost_reads: LostReads
     watch: TaskWatch
 
