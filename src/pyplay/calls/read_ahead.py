@@ -89,6 +89,7 @@ class ReadAhead:
     def _fill(self, window: Window, runner: RunnerClient, session: RunnerSession, call: ModuleCall) -> None:
         """Send the expected calls that `window` lacks, as far as they are for the same user as `call`."""
         internal = {name: value for name, value in arguments_of(call).items() if name.startswith("_ansible_")}
+        internal.pop("_ansible_terms", None)
         route = cast("ExpectedCall", self._expected[self._position]).route
         window.end = self._position + window.size
         for position, expected in enumerate(self._expected[self._position : window.end], self._position):

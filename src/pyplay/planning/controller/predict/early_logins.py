@@ -53,17 +53,10 @@ class EarlyLogins(ForwardingObserver):
         """Find the task for which the batch logs in."""
         super().batch_began(context, play, iterator, hosts)
         self._first_task = None
-        if not (self._later_hosts and hosts and reads_ahead(context.settings, context.options)):
-            return
-        if not any(
-            _may_set_variables_of_others(task) for task in context.loader.tasks.values() if task.play_id == play.id
-        ):
+        if self._later_hosts and hosts and reads_ahead(context.settings, context.options):
             task = _first_task_on_host(iterator, hosts[0])
-            # Under `smart`, each host decides by its cached facts whether it gathers any.
-            may_be_skipped = (
-                task and context.settings.gathering == "smart" and traits_of(task.resolved_action).gathers_facts
-            )
-            self._first_task = None if may_be_skipped else task
+            if task is not None and _is_the_same_for_later_hosts(context, task):
+                self._first_task = task
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Request the next logins, once one has worked."""
@@ -77,6 +70,14 @@ class EarlyLogins(ForwardingObserver):
         if hosts := tuple(host for host in remaining[:room] if not self._later_hosts[host]):
             self._later_hosts.update(dict.fromkeys(hosts, True))
             context.pool.dispatch(LoginRound(task.id, hosts, context.recorder.position))
+
+
+def _is_the_same_for_later_hosts(context: RunContext, task: Task) -> bool:
+    """Whether the later batches begin with `task`, too, and with the variables that their hosts have now."""
+    if context.settings.gathering == "smart" and traits_of(task.resolved_action).gathers_facts:
+        return False  # each host decides by its cached facts
+    in_play = (each for each in context.loader.tasks.values() if each.play_id == task.play_id)
+    return not any(map(_may_set_variables_of_others, in_play))
 
 
 def _may_set_variables_of_others(task: Task) -> bool:
