@@ -105,9 +105,8 @@ ON_OTHER_HOST = {"when": ["disturbs is defined", "inventory_hostname == 'e2'"]}
         {"shell": EDIT, "changed_when": False, **ON_OTHER_HOST},
         {"shell": EDIT, "delegate_to": "localhost", **ON_OTHER_HOST},
         {"copy": {"dest": "{{ playbook_dir }}/e1.last", "content": "edited"}, **ON_OTHER_HOST},
-        {"debug": {"msg": "{{ lookup('pipe', 'test -e e1.first && echo edited > e1.last; true') }}"}, **ON_OTHER_HOST},
     ],
-    ids=["command", "local task", "change", "lookup"],
+    ids=["command", "local task", "change"],
 )
 def test_an_answer_is_discarded_after_the_work_of_another_host(pyplay, hosts, command, disturbance):
     """The plan of e1 has only unchanged steps. The hosts have different workers, if there are two cores."""
@@ -117,6 +116,13 @@ def test_an_answer_is_discarded_after_the_work_of_another_host(pyplay, hosts, co
     assert hosts.take_calls().early_rechecks > 0
     is_repaired = (pyplay.root / "e1.last").read_text() == "text"
     assert (done.code, is_repaired) in [(0, True), (6, False)], done.out + done.err
+
+
+def test_a_plan_reads_again_after_a_lookup_that_runs_a_program(pyplay, command):
+    lookup = {"debug": {"msg": "{{ lookup('pipe', 'echo edited > e1.last') }}"}, "when": "disturbs is defined"}
+    write_site(pyplay, [file("first"), file("second"), lookup, file("last")])
+    command("apply")
+    assert json.loads(command("plan", "--json", "-e", "disturbs=yes").out)["totals"]["update"] == 1
 
 
 @pytest.mark.parametrize(

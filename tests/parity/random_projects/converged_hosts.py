@@ -21,14 +21,14 @@ def converged_site(seed: int) -> dict[str, str]:
     tasks: list[dict[str, Any]] = []
     for number in range(_TASKS):
         if number % 4 == 2:
-            tasks.append({**_disturbing(random, random.randrange(number, _TASKS)), "when": "disturbs is defined"})
+            tasks.append(_disturbing(random, random.randrange(number, min(number + 4, _TASKS))))
         tasks.append({**_managing(random, number), "register": f"r{number}"})
     changes = ", ".join(f"r{number}.changed" for number in range(_TASKS))
     tasks.append({"copy": {"dest": f"{TOP}/changes", "content": f"{{{{ [{changes}] }}}}"}})
     play = {
         "hosts": list(HOSTS),
         "gather_facts": False,
-        "serial": (0, 1, 2)[seed % 3],
+        "serial": (0, 1, 0, 2)[seed % 4],
         "tasks": [{"name": f"task {number}", **task} for number, task in enumerate(tasks)],
     }
     files = {f"w/{host}/{number}": "" for host in HOSTS for number in range(_TASKS)}
@@ -48,8 +48,13 @@ def _managing(random: Random, number: int) -> dict[str, Any]:
 
 
 def _disturbing(random: Random, number: int) -> dict[str, Any]:
-    """Return a task that empties the file `number` of its host, and changes its mode."""
-    path = f"{TOP}/{number}"
+    """Return a task that empties the file `number`, and changes its mode."""
+    # A plan can tell that both names are the same machine, and so allows for the change.
+    same_machine = "{{ {'e1': 'alias', 'alias': 'e1'}.get(inventory_hostname, inventory_hostname) }}"
+    path, conditions = f"{TOP}/{number}", ["disturbs is defined"]
+    if random.random() < 0.6:  # one name changes the file of the other, whose own steps show no sign of that
+        path = f"{{{{ playbook_dir }}}}/w/{same_machine}/{number}"
+        conditions.append(f"inventory_hostname == '{random.choice(['e1', 'alias'])}'")
     command = f": > {path}; chmod 600 {path}"
     task = random.choice([
         {"shell": command},
@@ -57,6 +62,4 @@ def _disturbing(random: Random, number: int) -> dict[str, Any]:
         {"raw": command},
         {"copy": {"dest": path, "content": "", "mode": "0600"}},
     ])  # fmt: skip
-    # A plan can tell that the delegate is the same machine, and so expects the change.
-    same_machine = "{{ {'e1': 'alias', 'alias': 'e1'}.get(inventory_hostname, inventory_hostname) }}"
-    return task | random.choice([{}, {"delegate_to": same_machine}])
+    return task | {"when": conditions} | random.choice([{}, {"delegate_to": same_machine}])
