@@ -196,7 +196,9 @@ class Settings:
     forks: int = setting(50, "Maximum number of hosts at a time.", ansible="DEFAULT_*")
     executor: str = own_setting("local", "Where tasks are run: local, or the rediss:// or amqps:// URL of a cluster.")
     executor_timeout: int = own_setting(30, "Seconds for which a cluster's broker or worker may be away.")
-    send_ahead: bool = own_setting(True, "Send the items of a loop without waiting for the results of earlier items.")
+    send_ahead: bool = own_setting(
+        True, "Send loop items, and the checks of plans and applies, without waiting for results."
+    )
     run_pending_handlers: bool = own_setting(False, "Run the handlers that an earlier run notified but did not run.")
     share_process: bool = own_setting(True, "Run small built-in modules in one shared process on the host.")
     progress: str = own_setting(

@@ -39,6 +39,7 @@ from pyplay.plan.render.host_names import host_groups
 from pyplay.plan.render.secret_diffs import with_secret_diffs_marked
 from pyplay.planning.controller.predict.builder import PlanBuilder
 from pyplay.planning.controller.predict.changed_actions import ChangedActions
+from pyplay.planning.controller.predict.early_logins import EarlyLogins
 from pyplay.planning.controller.predict.planner import Planner
 from pyplay.planning.controller.predict.unchanged_actions import StandingSteps, without_standing
 from pyplay.planning.worker.predict.forecast_log import ForecastLog
@@ -143,7 +144,7 @@ def _run_planning(
         planned_in_scheduler(project.environment, journal),
     ):
         planner = Planner(builder, journal, trace, standing)
-        pending = PendingTracker(planner, None, console.warn)
+        pending = PendingTracker(EarlyLogins(planner), None, console.warn)
         for host in handlers:
             pending.carry_over(host, handlers[host])
         exit_code = run_playbooks(
