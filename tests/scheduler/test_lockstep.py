@@ -141,5 +141,5 @@ def test_a_host_task_costs_the_controller_little(stage: Any, hosts: int, tasks: 
 
     stage.pool.receive = receive
     lines = lines_run(lambda: stage.run([f"t{n}" for n in range(tasks)], " ".join(f"h{n}" for n in range(hosts))))
-    assert lines / (hosts * tasks) < 400
+    assert lines / (hosts * tasks) < 280
     assert stage.figures("h3") == f"ok={tasks}"

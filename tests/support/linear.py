@@ -6,16 +6,23 @@ import sys
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base import dataclass
+
 if TYPE_CHECKING:
     from collections.abc import Callable
+
+# A dataclass compiles its methods after some calls. So their lines depend on the tests that ran earlier in the process.
+_UNCOUNTED_FILES = frozenset({dataclass.__file__, "<string>"})
 
 
 def lines_run(work: Callable[[], object]) -> int:
     """Return how many lines of Python `work` runs. Unlike time, this shows even a small quadratic part."""
     count, former = 0, sys.gettrace()
 
-    def trace(*_: Any) -> Any:
+    def trace(frame: Any, *_: Any) -> Any:
         nonlocal count
+        if frame.f_code.co_filename in _UNCOUNTED_FILES:
+            return None
         count += 1
         return trace
 

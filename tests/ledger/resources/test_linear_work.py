@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 @pytest.mark.parametrize("name", SHAPES)
 def test_lines_and_bytes_grow_linearly(name: str, tmp_path: Path) -> None:
     sizes: list[int] = []
-    process(SHAPES[name], 60, tmp_path / "warm-up")  # dataclasses compile their methods only after many calls
+    process(SHAPES[name], 60, tmp_path / "warm-up")  # imports and caches
     lines = [lines_run(lambda n=n: sizes.append(process(SHAPES[name], n, tmp_path / f"{n}"))) for n in (20, 40, 60)]
     assert is_straight(*lines), lines
     assert is_straight(*sizes), sizes
