@@ -177,6 +177,7 @@ class PlanOptions(PlaybookOptions, total=False):
     stack: str
     workspace: str
     no_refresh: bool
+    skip_unchanged: bool
     prune: bool
     prune_existing: Words
     max_prune: int

@@ -286,7 +286,7 @@ def import_existing(
     from pyplay.recording.edit.importing import record_existing  # noqa: PLC0415
 
     with EarlyLocks("ledger import") as early:
-        proposal, project, _ = propose(request, replace(caller, zygote=None), early)
+        proposal, project, _ = propose(replace(request, skip_unchanged=False), replace(caller, zygote=None), early)
         return proposal.plan, record_existing(project, proposal.plan, early.locks, patterns=patterns, own=own)
 
 

@@ -94,6 +94,7 @@ class HostRecord(NamedTuple):
 
     Attributes:
         steps: The steps of the last successful apply, by which a plan tells what is new.
+        reversals: The digests of the changes that it has reversed. See `recording.controller.reversals`.
         actions: The actions of that apply, by which a plan names those that are dropped.
         changes: The inputs from which each task last changed the host, so that no older plan rolls that back.
         trees: The trees that `synchronize` has sent from another machine, as pairs of destination and task name. They
@@ -106,6 +107,7 @@ class HostRecord(NamedTuple):
     stack: str
     host: str
     steps: StepDigests | None = None
+    reversals: tuple[str, ...] = ()
     actions: tuple[Action, ...] = ()
     changes: tuple[LastChange, ...] = ()
     trees: tuple[tuple[str, str], ...] = ()
@@ -121,6 +123,7 @@ class HostRecord(NamedTuple):
             stack,
             host,
             steps=StepDigests(**body["steps"]) if "steps" in body else None,
+            reversals=tuple(body.get("reversals", ())),
             actions=tuple(Action(*fields) for fields in body.get("actions", ())),
             changes=tuple(LastChange(**fields) for fields in body.get("changed", ())),
             trees=tuple(body.get("trees", {}).items()),
@@ -133,6 +136,7 @@ class HostRecord(NamedTuple):
         """The body of its document, or None if the record is empty."""
         parts = {
             "steps": self.steps and {name: list(digests) for name, digests in self.steps._asdict().items()},
+            "reversals": list(self.reversals),
             "actions": [list(action) for action in self.actions],
             "changed": [change._asdict() for change in self.changes],
             "trees": dict(self.trees),

@@ -87,9 +87,20 @@ def with_removals(
         )
     notes = (*plan.orphans.notes, *rolling_notes(removals))
     command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
-    orphans = replace(plan.orphans, removals=(*removals, *kept_for_doubt), notes=notes, existing_command=command)
+    removals = _with_old_marked(ledger, basis.stack, (*removals, *kept_for_doubt), prunes=orphans.prunes)
+    orphans = replace(plan.orphans, removals=removals, notes=notes, existing_command=command)
     plan = replace(plan, orphans=orphans)
     return replace(plan, orphans=with_left_access(remover, plan, basis, trace)) if orphans.prunes else plan
+
+
+def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:
+    """Mark the orphans about which an earlier apply has given the same advice."""
+    wanted = LastWanted(ledger, stack) if removals and not prunes else None
+
+    def is_old(removal: Removal) -> bool:
+        return all(map(wanted.has_ended, removal.claims)) if wanted else removal.is_left_again
+
+    return tuple(replace(each, advice=replace(each.advice, is_old=True)) if is_old(each) else each for each in removals)
 
 
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:

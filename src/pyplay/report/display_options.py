@@ -33,7 +33,7 @@ class OutputOptions:
     skipped: bool = True  # show hosts that were skipped
     ok: bool = True  # show hosts on which nothing changed
     included: bool = True  # show the hosts for which a file was included
-    brief: bool = False  # show `debug` even without `ok`, and a play's banner only above a result
+    brief: bool = False  # show `debug` even without `ok`, a play's banner only above a result, and equal hosts once
     diffs: bool = True
     failed_stderr: bool = False  # failures go to standard error
     arguments: bool = False  # show task arguments in banners

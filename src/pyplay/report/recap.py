@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.report.dump import dump
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -18,6 +19,14 @@ _COLOURS = {
     "ok": "ok", "changed": "changed", "unreachable": "unreachable", "failed": "error", "skipped": "skip",
     "rescued": "ok", "ignored": "warn",
 }  # fmt: skip
+
+
+def with_equal_hosts_joined(all_stats: Mapping[str, HostStats]) -> dict[str, HostStats]:
+    """Return the counts under the names of all hosts that have them. Each host with a failure keeps its own line."""
+    groups: dict[object, list[str]] = {}
+    for host, stats in sorted(all_stats.items()):
+        groups.setdefault(host if stats.failed or stats.unreachable else stats, []).append(host)
+    return {join_names(hosts): all_stats[hosts[0]] for hosts in groups.values()}
 
 
 def recap_line(host: str, stats: HostStats, output: Output) -> str:

@@ -79,6 +79,7 @@ class RunRequest:
     workspace: str | None = None
     lock_timeout: float | None = None
     no_refresh: bool = False
+    skip_unchanged: bool | None = None
     prune: bool = False
     prune_existing: Sequence[str] = ()
     max_prune: int | None = None

@@ -135,6 +135,11 @@ class Observer:
     def item_received(self, task: Task, item: ItemResult) -> None:
         """Called with the result of each loop item, and of each `until` attempt that will be retried."""
 
+    def skips(self, task: Task, host: str) -> bool:
+        """Whether `task` only gives `host` its variables. Its success is then neither shown, counted nor observed."""
+        del task, host
+        return False
+
     def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
         """Whether the host continues after the failed `result`, as with `ignore_errors`."""
         del iterator, task, result

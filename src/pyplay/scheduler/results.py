@@ -72,6 +72,10 @@ class Results:
             self._context.hidden_values.note(task, result)
         elif self._batch.secrecy.hides(task, result.result):
             result = replace(result, private=True)
+        has_failed = result.unreachable or (result.failed and not result.ignored)
+        if not has_failed and self._context.observer.skips(task, result.host):
+            self._take_variables(task, result, hosts)
+            return result
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
         is_failure = result.failed and not (result.ignored or result.halts or result.unreachable)
@@ -83,28 +87,32 @@ class Results:
             result = replace(result, retried=not result.retried)
         with UNINTERRUPTED:  # a change must not be recorded without its notifications
             self._context.observer.result_received(self._batch.iterator, task, result)
-            self._record(result, hosts)
-            if (
-                self._batch.vars_files is not None
-                and self._batch.vars_files.varying
-                and (result.store or result.register or result.register_vars or result.add_groups)
-            ):
-                self._hosts_with_new_values.update(dict.fromkeys(hosts))
+            self._take_variables(task, result, hosts)
             if self._count(task, result, hosts, count_as_failed=count_as_failed):
                 result = replace(result, rescued=True)
-            if not result.skipped and not result.unreachable and task.role is not None:
-                self._batch.iterator.use_role((result.host,), task.role)
             if result.changed and not result.failed:
                 for name in result.notify:
                     self._notify(task, result, name)
-        if result.includes and (result.ignored or not result.failed):
-            self.includes[result.host] = result.includes
-            self._resolved[result.host] = result
         if not shown and (not result.includes or result.failed):
             self._context.reporter.host_ended(result, action=result.action or task.resolved_action)
         elif not shown:
             self._context.reporter.include_resolved(result, action=task.resolved_action)
         return result
+
+    def _take_variables(self, task: Task, result: TaskResult, hosts: Sequence[str]) -> None:
+        """Store the variables of `result` for `hosts`, and note the role that it has used and what it includes."""
+        self._record(result, hosts)
+        if (
+            self._batch.vars_files is not None
+            and self._batch.vars_files.varying
+            and (result.store or result.register or result.register_vars or result.add_groups)
+        ):
+            self._hosts_with_new_values.update(dict.fromkeys(hosts))
+        if not result.skipped and not result.unreachable and task.role is not None:
+            self._batch.iterator.use_role((result.host,), task.role)
+        if result.includes and (result.ignored or not result.failed):
+            self.includes[result.host] = result.includes
+            self._resolved[result.host] = result
 
     def item_numbers(self, host: str) -> list[int]:
         """Return the place in its loop, from 1, of each call of the last include of `host`."""

@@ -147,6 +147,9 @@ class Settings:
     plan_callbacks: tuple[str, ...] = own_setting(
         (), "Callback plugins that may write files, run programs and connect while they set variables for a plan."
     )
+    skip_unchanged: bool = own_setting(
+        False, "Whether plans and applies skip the hosts on which they would only repeat the last apply."
+    )
     max_prune: int = own_setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
     prune_existing: tuple[str, ...] = own_setting(
         (), "Roles, tasks and resource keys whose orphans --prune removes even if they existed before the first apply."

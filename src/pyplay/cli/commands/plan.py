@@ -41,8 +41,16 @@ _REFUSED = (  # parsed only so that `check_options` can say what to do instead
     shared_options.check(hidden=True),
     o.option("--step", is_flag=True, hidden=True),
 )
+SKIP_UNCHANGED = (
+    o.option(
+        "--skip-unchanged/--no-skip-unchanged",
+        default=None,
+        help="Skip the hosts on which the apply would only repeat the last one.",
+    ),
+)
 PLANNING_OPTIONS = (
     LEDGER,
+    SKIP_UNCHANGED,
     PRUNE,
     o.INVENTORY,
     TAGS,

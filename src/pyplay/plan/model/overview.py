@@ -17,12 +17,16 @@ if TYPE_CHECKING:
 
 
 class PlannedPlay(NamedTuple):
-    """A play's rendered name and rollout. `previous` is its rollout in the last apply, if the ledger has one."""
+    """A play's rendered name and rollout. `previous` is its rollout in the last apply, if the ledger has one.
+
+    The `skipped` hosts keep their places in its batches, but do nothing there.
+    """
 
     name: str
     rollout: Rollout
     has_work: bool = False
     previous: Rollout | None = None
+    skipped: frozenset[str] = frozenset()
 
 
 class Concurrency(NamedTuple):
@@ -56,6 +60,7 @@ class Overview:
     Attributes:
         restarts: By the stable address of a task that restarts something, how many hosts do so at the same time.
         unread_sources: The inventory sources that could not be read, so that their hosts are missing from the plan.
+        needed_hosts: The unchanged hosts that `--skip-unchanged` does not skip, each with the reason.
     """
 
     plays: tuple[PlannedPlay, ...] = ()
@@ -63,6 +68,7 @@ class Overview:
     dropped_actions: tuple[DroppedAction, ...] = ()
     moved_actions: tuple[MovedAction, ...] = ()
     unread_sources: tuple[str, ...] = ()
+    needed_hosts: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
 NO_OVERVIEW = Overview()

@@ -104,6 +104,7 @@ class Advice:
         removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
         declared_by: For a resource that remains because it existed before the first apply, its role or task.
         existing_name: The value of `--prune-existing` that removes such a resource, or "" if none is advisable.
+        is_old: Whether an earlier apply has found the orphan, and this one leaves it, too.
     """
 
     evidence: str = ""
@@ -112,6 +113,7 @@ class Advice:
     removable_with: tuple[str, ...] | None = None
     declared_by: str = ""
     existing_name: str = ""
+    is_old: bool = False
 
 
 _NO_FINDINGS, _NO_NOTIFICATIONS, _NO_ADVICE = ProbeFindings(), Notifications(), Advice()

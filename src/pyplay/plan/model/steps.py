@@ -15,7 +15,7 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import CONTROLLER as CONTROLLER  # noqa: PLC0414  # re-exported for `Step.scope`
 from pyplay.ledger.resources.model import Change
@@ -386,12 +386,29 @@ class HostStatus(StrEnum):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Skipped:
+    """How an apply treats a host that `--skip-unchanged` skips. See `planning.controller.predict.host_dependencies`.
+
+    Attributes:
+        steps: All its planned steps.
+        shared: The addresses of the tasks that it runs for other hosts.
+        replayed: Those of the tasks that set their variables from the plan.
+        lost: The variables that it does not get, and that the plan has not seen another host read.
+    """
+
+    steps: tuple[Step, ...] = ()
+    shared: frozenset[str] = frozenset()
+    replayed: frozenset[str] = frozenset()
+    lost: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class HostPlan:
     """The steps of one host in order, and the addresses of the plays that it went through.
 
     `facts` names the facts that its tasks return, and `variables` counts how often they set each other variable. If
     the apply stops the host early, it tells from them what other hosts can no longer read (see
-    `planning.worker.apply.stopped_hosts`).
+    `planning.worker.apply.stopped_hosts`). A `skipped` host has only the steps that it runs for others.
     """
 
     steps: tuple[Step, ...] = ()
@@ -399,6 +416,11 @@ class HostPlan:
     status: HostStatus = HostStatus.PLANNED
     facts: frozenset[str] = frozenset()
     variables: Mapping[str, int] = field(default_factory=dict[str, int])
+    skipped: Skipped | None = None
+
+    def skips(self, address: str) -> bool:
+        """Whether the host is skipped, and does not run the task at `address` for others either."""
+        return self.skipped is not None and address not in self.skipped.shared
 
 
 @dataclass(frozen=True, slots=True)
@@ -479,6 +501,17 @@ class Plan:
         if self.destroys and any(removal.sealed for removal in self.orphans.removals):
             return False
         return not self.orphans.has_failures and all(host.status is HostStatus.PLANNED for host in self.hosts.values())
+
+    @property
+    def skipped_hosts(self) -> list[str]:
+        """The hosts that `--skip-unchanged` skips."""
+        return [name for name, host in self.hosts.items() if host.skipped]
+
+    @property
+    def in_full(self) -> Plan:
+        """The plan with all the steps of those hosts."""
+        hosts = {name: replace(host, steps=host.skipped.steps) for name, host in self.hosts.items() if host.skipped}
+        return replace(self, hosts={**self.hosts, **hosts}) if hosts else self
 
     @property
     def replacements(self) -> Iterator[tuple[str, Step, Replacement]]:

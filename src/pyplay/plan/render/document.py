@@ -72,7 +72,9 @@ def document_of(
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
         **_if_set(
-            unreached=hide(list(plan.unreached)), owed=mask_texts(pending_work_document(plan.pending_work), hide)
+            unreached=hide(list(plan.unreached)),
+            skipped_hosts=hide(plan.skipped_hosts),
+            owed=mask_texts(pending_work_document(plan.pending_work), hide),
         ),
         **{name: mask_texts(value, hide) for name, value in overview_document(plan.overview).items() if value},
         "orphans": orphans_document(plan.orphans, hide, diff_text, shows_private=shows_private),

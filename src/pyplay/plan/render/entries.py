@@ -40,7 +40,13 @@ from pyplay.plan.render.file_edits import joined_edits
 from pyplay.plan.render.folding import folded
 from pyplay.plan.render.lines import INDENT, Kind, Line, detail, diff_lines, remark, title
 from pyplay.plan.render.overview import concurrency_text
-from pyplay.plan.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources, step_totals
+from pyplay.plan.render.quiet_steps import (
+    counted_at_causes,
+    is_expected_handler,
+    is_reversed,
+    previewed_resources,
+    step_totals,
+)
 from pyplay.plan.render.removals_text import removal_lines
 from pyplay.plan.render.resource_text import described, format_loss, format_value
 from pyplay.report.failures import plain_message
@@ -184,7 +190,7 @@ class Paragraphs:
         self._given_reasons |= own_reasons
 
     def _standing_title(self, steps: Sequence[JsonObject]) -> Line:
-        actions = sum(step["verdict"] == "action" or is_expected_handler(step) for step in steps)
+        actions = sum(step["verdict"] == "action" or is_expected_handler(step) or is_reversed(step) for step in steps)
         counts = {"action": actions, "other task" if actions else "task": len(steps) - actions}
         what = " and ".join(f"{count:,} {noun}{'s' * (count > 1)}" for noun, count in counts.items() if count)
         return self.title("action" if actions else "undecided", f"{what} repeated from the last apply; -v lists them")

@@ -15,7 +15,13 @@ from pyplay.plan.render.lines import INDENT
 from pyplay.plan.render.merging import HostLines
 from pyplay.plan.render.overview import overview_lines
 from pyplay.plan.render.quiet_steps import shown_totals, step_totals
-from pyplay.plan.render.removals_text import cause_lines, pending_work_lines, totals_text, write_removals
+from pyplay.plan.render.removals_text import (
+    cause_lines,
+    pending_work_lines,
+    totals_text,
+    without_old_orphans,
+    write_removals,
+)
 from pyplay.plan.render.sections import Sections
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
@@ -53,6 +59,7 @@ class PlanText:
     def write_paragraphs(self, document: JsonObject) -> list[str]:
         """Write the plan without its overview and the lines that sum it up, and return the latter."""
         orphans = {**document["orphans"], "host_groups": document.get("host_groups", {})}
+        orphans, old_orphans = without_old_orphans(self._output, orphans)
         heading = "" if document.get("destroy") else f"{_removals_title(document)} on "
         write_removals(self._output, orphans, heading, is_probed=orphans["prunes"], has_causes=True)
         sections = Sections(self._output, document)
@@ -75,7 +82,7 @@ class PlanText:
         table = _role_table(document) if sections.is_long else []
         command = "destroy" if document.get("destroy") else "apply"
         causes = pending_work_lines(document.get("owed", ()))
-        causes += cause_lines(self._output, orphans, command, is_probed=orphans["prunes"])
+        causes += (*old_orphans, *cause_lines(self._output, orphans, command, is_probed=orphans["prunes"]))
         return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
     def _write_legend(self, sections: Sections, document: JsonObject) -> None:
@@ -138,18 +145,22 @@ def _totals_line(document: JsonObject) -> str:
         return f"Destroy: {totals_text(document['orphans']) or 'nothing to do'}."
     totals = shown_totals(document)
     host_counts = _host_counts(document)
-    planned = pluralize(host_counts.pop("planned"), "host")
+    skipped = len(document.get("skipped_hosts", ()))
+    planned = pluralize(host_counts.pop("planned") - skipped, "host")
     left_out = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in host_counts.items() if count)
     if left_out and not has_planned_hosts(document):
         return f"No plan was made: {left_out}."
     remarks = f" Not planned: {left_out}." if left_out else ""
+    if skipped:
+        remarks = f" {pluralize(skipped, 'host')} skipped as unchanged.{remarks}"
     prunes = document["orphans"]["prunes"]
     if orphans := totals_text(document["orphans"], is_probed=prunes):
         remarks += (
             f" {_removals_title(document)}: {orphans}." if prunes else f" Orphans, if you add --prune: {orphans}."
         )
     if not document["has_work"] and not host_counts[_PARTLY_REACHED]:
-        return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{remarks}"
+        unchanged = "" if skipped else f" on {planned}: {totals['unchanged']} unchanged"
+        return f"Nothing to do{unchanged}.{remarks}"
     changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name])
     if not (changes or totals["actions"]):
         changes = _other_work(document, has_rechecks=bool(totals["rechecked"]))

@@ -52,6 +52,11 @@ def is_expected_handler(step: JsonObject) -> bool:
     return step["handler"] and step["verdict"] == "undecided" and step.get("expected") == "runs" and is_action
 
 
+def is_reversed(step: JsonObject) -> bool:
+    """Whether `step` is a change that the last apply has reversed, such as a drain. It counts as an action."""
+    return bool(step.get("standing")) and step["verdict"] in ("none", "change")
+
+
 def shown_totals(document: JsonObject) -> Counter[str]:
     """Return the totals of `document` as its text shows the steps. Those left out count as `rechecked`."""
     totals = Counter[str](document["totals"])
@@ -61,7 +66,7 @@ def shown_totals(document: JsonObject) -> Counter[str]:
         for step in group["steps"]:
             # Take the step out of the document's counters, and add it to those that match its text.
             difference = _shown_totals_of(step)
-            difference.subtract(_totals_of(step))
+            difference.subtract(_resource_totals(step) if is_reversed(step) else _totals_of(step))
             totals.update({name: count * len(group["hosts"]) for name, count in difference.items()})
     return totals
 
@@ -70,13 +75,17 @@ def step_totals(step: JsonObject) -> Counter[str]:
     """Count the work of `step`, under the names of `shown_totals`."""
     if step["verdict"] in ("failure", "contingent") or step["harmless"]:
         return Counter()
-    if not step["settled"]:
+    if not step["settled"] or is_reversed(step):
         totals = _shown_totals_of(step)
     elif step["verdict"] == "action":
         totals = Counter(actions=1)
     else:
-        totals = Counter(total_of(Change(resource["change"]), settled=True) for resource in step["resources"])
+        totals = _resource_totals(step)
     return +totals  # without the counts that are zero
+
+
+def _resource_totals(step: JsonObject) -> Counter[str]:
+    return Counter(total_of(Change(resource["change"]), settled=step["settled"]) for resource in step["resources"])
 
 
 def previewed_resources(step: JsonObject) -> list[JsonObject]:
@@ -87,6 +96,8 @@ def previewed_resources(step: JsonObject) -> list[JsonObject]:
 
 def _shown_totals_of(step: JsonObject) -> Counter[str]:
     """Like `_totals_of`, but under the names by which the text lists `step`."""
+    if is_reversed(step):
+        return Counter(actions=1)
     totals = _totals_of(step, as_signs=True)
     if is_expected_handler(step):
         return Counter(actions=totals.total())

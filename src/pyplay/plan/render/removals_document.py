@@ -157,6 +157,8 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
             document["prune_existing"] = hide(removal.advice.existing_name)
     if removal.gone and removal.reason == NO_LONGER_EXISTS:
         document["gone"] = True
+    if removal.advice.is_old:
+        document["old"] = True
     if removal.existing and removal.changes:
         document["existing"] = True
     if removal.loss and removal.changes:

@@ -86,6 +86,20 @@ def write_removals(
         output.line(one_line(note))
 
 
+def without_old_orphans(output: Output, document: JsonObject) -> tuple[JsonObject, list[str]]:
+    """Return `document` without the orphans that an earlier apply has named, and one line that names them."""
+    old = [(group["hosts"], each) for group in document["groups"] for each in group["removals"] if "old" in each]
+    if output.verbosity or not old:
+        return document, []
+    groups = [
+        {**group, "removals": [each for each in group["removals"] if "old" not in each]} for group in document["groups"]
+    ]
+    hosts = HostNames(document, output).of([*dict.fromkeys(host for hosts, _ in old for host in hosts)])
+    names = join_names([*dict.fromkeys(_name_of(removal) for _, removal in old)])
+    line = f"On {hosts}, orphans of earlier applies remain: {names}. -v says how to remove them."
+    return {**document, "groups": groups}, [one_line(line)]
+
+
 def pending_work_lines(pending: Sequence[JsonObject]) -> list[str]:
     """Return a line for each item of a `pending_work_document`."""
     return [one_line(f"On {join_names(each['hosts'])}, {each['text']}.") for each in pending]
@@ -161,7 +175,7 @@ def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -
         resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
         note = "" if has_advice else "; needs its key"
         yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}{note})."
-    if "existing_command" in document:
+    if by_owner and "existing_command" in document:
         yield f"To remove what is known to be safe, now or later: {document['existing_command']}"
     elif any(has_advice for _, has_advice in by_owner):
         yield f"To remove what is known to be safe, add --prune-existing '*' to `pyplay {command}`, now or later."

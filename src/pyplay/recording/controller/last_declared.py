@@ -57,6 +57,10 @@ class LastWanted:
         name, serial, checkout = runs["earlier"].get(str(order), runs["latest"])
         return WantingRun(name, serial, Checkout(*checkout))
 
+    def has_ended(self, claim: Claim) -> bool:
+        """Whether the last run on the host of `claim` has found that no task wants it."""
+        return claim.host in self.hosts and str(claim.order) in self.hosts[claim.host]["earlier"]
+
     def latest_name(self, host: str) -> str:
         """Return the name of the last run that had `host`, or ""."""
         return self.hosts[host]["latest"][0] if host in self.hosts else ""

@@ -28,12 +28,20 @@ class AppliedSteps:
     def __init__(self, ledger: Ledger, stack: str) -> None:
         self._ledger = ledger
         self._stack = stack
+        self.codec = ledger.codec
         self._digests: dict[str, str] = {}  # by signature; hosts share most of them
 
     @cached_property
+    def _records(self) -> Mapping[str, HostRecord]:
+        return records_by_host(self._ledger, self._stack)
+
+    @cached_property
     def _by_host(self) -> Mapping[str, StepDigests]:
-        records = records_by_host(self._ledger, self._stack)
-        return {host: record.steps for host, record in records.items() if record.steps}
+        return {host: record.steps for host, record in self._records.items() if record.steps}
+
+    def reversals(self, host: str) -> tuple[str, ...]:
+        """Return the changes that the last apply on `host` has reversed."""
+        return self._records[host].reversals if host in self._records else ()
 
     def _of(self, host: str) -> StepDigests:
         return self._by_host.get(host, StepDigests())
@@ -79,7 +87,7 @@ class AppliedSteps:
             ran, repeated, shown = ([digest for digest in digests if digest in planned] for digests in lists)
             return _with_steps(record, StepDigests(ran, repeated, shown, machine))
 
-        return Edit([name for name, _ in planned_hosts(plan)], with_remaining_steps)
+        return Edit([name for name, host in planned_hosts(plan) if not host.skipped], with_remaining_steps)
 
     def edit_at_end(self, plan: Plan, hosts: Collection[str], has_run: Callable[[str, Step], bool]) -> Edit:
         """Return the edit that records the steps of the `hosts` on which the apply of `plan` has succeeded."""
@@ -103,7 +111,7 @@ class AppliedSteps:
 
     def _digest_of(self, step: Step) -> str:
         if step.signature not in self._digests:
-            self._digests[step.signature] = self._ledger.codec.digest(step.signature, secret=True)[:20]
+            self._digests[step.signature] = self.codec.digest(step.signature, secret=True)[:20]
         return self._digests[step.signature]
 
 

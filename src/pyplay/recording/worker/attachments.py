@@ -81,6 +81,17 @@ class TaskReads(NamedTuple):
 NO_READS = TaskReads()
 
 
+class VariableReads(NamedTuple):
+    """The names of all variables that one task has read: those of its own host, and those of the `other_hosts`."""
+
+    own_names: frozenset[str] = frozenset()
+    other_hosts: frozenset[str] = frozenset()
+    other_names: frozenset[str] = frozenset()
+
+
+NO_VARIABLE_READS = VariableReads()
+
+
 class Signature(NamedTuple):
     """What decides what one item of a planned task does. See `planning.worker.predict.signatures`.
 
@@ -111,6 +122,7 @@ class Attachments(NamedTuple):
         watch_limits: In an apply, each host on which the list of changed files is incomplete, with the reason.
         skipped_items: In a plan with a ledger, the key of each loop item that was skipped, or else a digest of it.
         outside_results: In a plan with a ledger, the worker's new `OutsideCalls.results`.
+        variable_reads: For a task in a plan with `--skip-unchanged`, the variables that it has read.
     """
 
     steps: tuple[Step, ...] = ()
@@ -121,6 +133,7 @@ class Attachments(NamedTuple):
     watch_limits: tuple[tuple[str, str], ...] = ()
     skipped_items: tuple[str, ...] = ()
     outside_results: tuple[tuple[str, str], ...] = ()
+    variable_reads: VariableReads = NO_VARIABLE_READS
 
 
 def steps_of(result: TaskResult | ItemOutcome) -> tuple[Step, ...]:

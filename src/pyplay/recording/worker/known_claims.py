@@ -38,13 +38,13 @@ class KnownClaims:
         self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
 
     def holds(self, report: Report) -> bool:
+        """Whether `report` need not be sent. The apply needs a `listing` for the tree's manifest."""
+        is_news = report.tainted or report.resource.listing or hash(report.key) in self._outdated
+        return not is_news and self.has_claim(report)
+
+    def has_claim(self, report: Report) -> bool:
         """Whether the ledger has the claim of `report`, and the same values for the attributes that it manages."""
-        key_hash = hash(report.key)
-        if report.tainted or key_hash in self._outdated:
-            return False
-        if report.resource.listing:  # the apply needs it for the tree's manifest
-            return False
-        fingerprints = self._fingerprints_in(report.key.scope).get(key_hash, ())
+        fingerprints = self._fingerprints_in(report.key.scope).get(hash(report.key), ())
         secret = report.resource.secret  # a value may have moved into a vault, which changes nothing on the host
         if _marks_text(secret) and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
             return False

@@ -76,6 +76,7 @@ class LedgerView:
         self.signs_steps = (
             False  # in a plan, whether steps need their signatures (see `planning.worker.predict.signatures`)
         )
+        self.notes_variable_reads = False  # in a plan with `--skip-unchanged`
         self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `load_work`)
         self.holding: Holding | None = None  # in a rollback
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name

@@ -18,7 +18,7 @@ from pyplay.report.lines import (
 )
 from pyplay.report.output import format_banner
 from pyplay.report.places import line_of
-from pyplay.report.recap import custom_lines, interrupted_line, recap_line
+from pyplay.report.recap import custom_lines, interrupted_line, recap_line, with_equal_hosts_joined
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor, is_debug, is_gathered_facts, is_verbose, one_line
 from pyplay.report.warner import Warner
@@ -128,10 +128,13 @@ class TextReporter(Reporter):
                 self._write_line(self._output.safe(line), "verbose")
 
     def run_ended(self, event: RunEnd) -> None:
-        """Write the recap, one line per host in order of name."""
+        """Write the recap, one line per host in order of name. The brief form joins equal hosts."""
         self._pending_banner = self._pending_play = ""
+        is_brief = self._display_options.brief
+        if is_brief and not (event.stats or event.interrupted):
+            return
         self._write_line(f"\n{format_banner('PLAY RECAP', self._output.width)}")
-        for line in self._recap_lines(event.stats):
+        for line in self._recap_lines(with_equal_hosts_joined(event.stats) if is_brief else event.stats):
             self._write_line(line)
         self._write_line("")
         if event.interrupted:

@@ -53,6 +53,11 @@ class Attempts:
         for playbook, host in sorted(self._waiting):
             self.move(playbook, [host], FINISHED)
 
+    def finish(self, hosts: Collection[str]) -> None:
+        """Record that `hosts` were checked, and need none of the playbooks that were meant for them."""
+        for playbook, stages in self.stages.items():
+            self.move(playbook, [host for host in hosts if host in stages], FINISHED)
+
     def conclude(self, unfinished: Collection[str] = ()) -> None:
         """Record that the run has nothing left to do on any host but the `unfinished` ones."""
         for playbook, stages in self.stages.items():

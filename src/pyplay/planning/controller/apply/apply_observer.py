@@ -46,7 +46,7 @@ from pyplay.planning.worker.apply.changed_reads import (
 )
 from pyplay.planning.worker.apply.later_stops import LaterTasks
 from pyplay.planning.worker.apply.stopped_hosts import StoppedHosts
-from pyplay.planning.worker.apply.task_checks import CAUSED_BY_PLAYBOOK, ApplyOptions
+from pyplay.planning.worker.apply.task_checks import CAUSED_BY_PLAYBOOK, ApplyOptions, compared_plan
 from pyplay.planning.worker.apply.transfers import unlisted_deletions, unlisted_files
 from pyplay.planning.worker.apply.unplanned import UnplannedTasks
 from pyplay.recording.worker.attachments import steps_of
@@ -115,7 +115,7 @@ class ApplyObserver(Observer):
         self._store = project.store
         self._is_strict = options.strict
         self._approvals = Approvals(plan)  # finds the planned steps of a task
-        self._first_check = FirstCheck(plan, options)  # compares each host before its tasks
+        self._first_check = FirstCheck(compared_plan(plan, options), options)  # compares each host before its tasks
         self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
         self.changed_variables = ChangedVariables(project, plan, self.unplanned, strict=options.strict)
         self._stopped = StoppedHosts(plan)
@@ -177,12 +177,32 @@ class ApplyObserver(Observer):
         """Return the messages that send `task` to the workers, annotated with what the plan could not predict."""
         self.changed_variables.update()
         if not _only_reads(task):
-            self._unanswered.update({(host, task.address): task for work in rounds for host in work.hosts})
+            hosts = (host for work in rounds for host in work.hosts if not self.skips(task, host))
+            self._unanswered.update({(host, task.address): task for host in hosts})
         if comparisons := self._first_check.rounds(task, rounds):
             return comparisons
         rounds = self._stopped.rounds(self.unplanned.rounds(task, rounds))
         rounds = rounds if _only_reads(task) else self._later_tasks.rounds(iterator, task, rounds)
         return self.changed_variables.rounds(rounds)
+
+    def skips(self, task: Task, host: str) -> bool:
+        """Whether `--skip-unchanged` skips `task` on `host`."""
+        return host in self.plan.hosts and self.plan.hosts[host].skips(task.address)
+
+    def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
+        """Return the first of `hosts` that is not skipped. That is the planned one, unless it has dropped out."""
+        return next((host for host in hosts if not self.skips(task, host)), hosts[0])
+
+    def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Let the meta task act on a skipped host only if it did in the plan."""
+        del iterator
+        plans = {host: self._approvals.host(host).skipped for host in hosts}
+        return [host for host, skipped in plans.items() if skipped is None or task.address in skipped.replayed]
+
+    def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
+        """Let a skipped host continue if a keyword reads a variable that it lacks."""
+        del iterator, error
+        return self.skips(task, host)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Note the hosts of the play."""

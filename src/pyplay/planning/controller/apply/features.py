@@ -17,9 +17,11 @@ from pyplay.recording.controller.first_reading import read_unchecked
 from pyplay.recording.controller.first_scans import FirstScans
 from pyplay.recording.controller.rebuilt_hosts import findings_of_rebuilt
 from pyplay.recording.controller.refresh import LastReading
+from pyplay.recording.controller.reversals import AppliedReversals
 from pyplay.recording.controller.step_signatures import AppliedSteps
 from pyplay.recording.controller.unread_trees import UnreadTrees
 from pyplay.recording.controller.vanished import forget_vanished
+from pyplay.recording.worker.attachments import steps_of
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -98,7 +100,7 @@ class Readings(ApplyFeature):
             self._reading.intact = read_unchecked(apply.project, ledger, stack, apply.plan)
         if not self._has_removals:
             missing = (key for key, intact in self._reading.intact.items() if intact.is_missing)
-            forget_vanished(ledger, stack, apply.plan, missing)
+            forget_vanished(ledger, stack, apply.plan.in_full, missing)
             apply.before_disconnecting = partial(self._reading.read_in, may_read=apply.guard.may_read)
 
     def observing(self, observer: Observer) -> Observer:
@@ -124,17 +126,21 @@ class HostRecords(ApplyFeature):
     def begin(self) -> None:
         self._trees = UnreadTrees()
         self.recording.recorder.revised = CommandFiles(self.apply.plan, self.recording.recorder.observed).revised
+        self._reversals = AppliedReversals(self.recording.ledger.codec)
         self._steps = AppliedSteps(self.recording.ledger, self.recording.stack)
         edit_records(self.recording.ledger, self.recording.stack, self._steps.edit_at_begin(self.apply.plan))
 
     def result_received(self, result: TaskResult) -> None:
         self._trees.add(result)
+        self._reversals.add(result.host, steps_of(result))
 
     def end(self) -> None:
         apply, ledger, stack = self.apply, self.recording.ledger, self.recording.stack
-        mask, has_all_hosts = apply.project.secrets.mask, not apply.project.options.limit
+        mask = apply.project.secrets.mask
+        has_all_hosts = not (apply.project.options.limit or apply.plan.skipped_hosts)
         edits = [
             self._steps.edit_at_end(apply.plan, apply.succeeded, apply.observer.has_run),
+            self._reversals.edit(apply.succeeded),
             self._trees.edit(apply.succeeded if apply.is_whole_run else (), mask),
         ]
         if not apply.is_partial:

@@ -66,7 +66,7 @@ class ApplyProgress(RunProgress):
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
         source: Where the apply's revision comes from. None if it stores none.
         unreverted: In a rollback, the hosts that have missed a revert.
-        working: The hosts of the plan. In a rollback, only those that it returns.
+        working: The hosts of the plan that are not skipped. In a rollback, only those that it returns.
         way_back: The line of the summary that suggests a rollback or an undo, if any.
     """
 
@@ -90,7 +90,7 @@ class ApplyProgress(RunProgress):
         self.observer = observer
         self.guard = guard
         self.source = source
-        self.working = set(self.plan.hosts)
+        self.working = set(self.plan.hosts).difference(self.plan.skipped_hosts)
         if isinstance(source, Reverts):
             self.working &= source.holding.roles.affected
         self.is_partial = bool(restricting_option(project))
@@ -129,10 +129,13 @@ class ApplyProgress(RunProgress):
     def tracking(self, context: RunContext) -> Generator[RunContext]:
         """After the scheduler's run, record the hosts that it has left unfinished."""
         yield context
-        self.unfinished = set(unfinished_hosts(self, context))
+        self.working.update(set(self.plan.skipped_hosts).intersection(context.failed_hosts.hosts))
+        checked = set(self.plan.skipped_hosts) - self.working
+        self.unfinished = set(unfinished_hosts(self, context)) - checked
         finished = self.working - self.unfinished
         self.succeeded = [host for host, _ in planned_hosts(self.plan) if host in finished]
         if self.history is not None:
+            self.history.attempts.finish(checked)
             self.history.concluded(self.unfinished)
 
     def handlers_succeeded(self, hosts: Collection[str]) -> None:

@@ -80,7 +80,8 @@ class Revisions(ApplyFeature):
             returned = sorted(share.unaffected | affected.difference(incomplete, apply.plan.unreached))
             self._tell_status(share.target)
         # A host that was down all along says nothing about the revision.
-        succeeded = bool(apply.succeeded) and all(hosts[host].status is HostStatus.UNREACHABLE for host in incomplete)
+        has_finished_hosts = bool(apply.succeeded or apply.plan.skipped_hosts)
+        succeeded = has_finished_hosts and all(hosts[host].status is HostStatus.UNREACHABLE for host in incomplete)
         amend(
             self.recording.ledger,
             self.recording.run,

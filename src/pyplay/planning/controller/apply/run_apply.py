@@ -28,6 +28,7 @@ from pyplay.planning.worker.apply.apply_mode import ApplyMode
 from pyplay.recording.controller.pending_work import loads_among
 from pyplay.recording.worker.task_reads import ReadLoggingMode
 from pyplay.removal.api import FAILED, Reverts
+from pyplay.scheduler.bystanders import WithoutHosts
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -126,6 +127,7 @@ def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[Ap
     recorder.before_closing = apply.pending.save
     recorder.ledger_view.loads = loads_among(apply.plan.pending_work)
     recorder.is_partial = apply.is_partial
+    recorder.seen.update(dict.fromkeys(apply.plan.skipped_hosts, 0))
     # If a loop stops early, the recorder must know which items have not started, since they may have intents.
     recorder.items_from = partial(_items_from, apply.project, Approvals(apply.plan))
     for feature in attached:
@@ -146,6 +148,8 @@ def _run_tasks(
     observer: Observer = apply
     for feature in attached:
         observer = feature.observing(observer)
+    if not (apply.working or options.is_saved):  # no host needs the variables of the skipped ones
+        observer = WithoutHosts(observer, set(apply.plan.skipped_hosts))
     try:
         apply.code = _run_playbooks(apply, options, recording, observer)
         if apply.code != INTERRUPTED and not apply.guard.check(apply.before_disconnecting):

@@ -123,7 +123,7 @@ def record_apply(
         if locks is None:
             resolve_intents(project, ledger)
         changes = LastChanges(ledger, stack, plan, inputs=inputs, fingerprint=fingerprint)
-        _refuse_stale(_why_stale(project, plan, ledger, changes, fingerprint), "nothing was applied")
+        _refuse_stale(_why_stale(project, plan.in_full, ledger, changes, fingerprint), "nothing was applied")
 
         owner = plan.ledger.project if plan.ledger else project_of(project)
         join_stack(project, ledger, stack, owner)

@@ -39,8 +39,10 @@ from pyplay.plan.render.host_names import host_groups
 from pyplay.plan.render.secret_diffs import with_secret_diffs_marked
 from pyplay.planning.controller.predict.builder import PlanBuilder
 from pyplay.planning.controller.predict.changed_actions import ChangedActions
+from pyplay.planning.controller.predict.host_dependencies import HostDependencies
 from pyplay.planning.controller.predict.planner import Planner
 from pyplay.planning.controller.predict.unchanged_actions import StandingSteps, without_standing
+from pyplay.planning.controller.predict.unchanged_hosts import without_unchanged
 from pyplay.planning.worker.predict.forecast_log import ForecastLog
 from pyplay.planning.worker.predict.lookups import planned_in_scheduler
 from pyplay.planning.worker.predict.modes import plan_mode
@@ -86,6 +88,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.history.pending_work import PendingWork
     from pyplay.run.project import Project
+    from pyplay.scheduler.context import Observer
     from pyplay.scheduler.run import LoadedPlaybook
 
 
@@ -98,7 +101,7 @@ def make_plan(
     check_options(project)
     request = project.request
     asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
-    if uses_ledger(project) or asks_for_ledger:
+    if uses_ledger(project) or asks_for_ledger or request.skip_unchanged:
         with closing(open_ledger(project)) as ledger:
             return _LedgerPlanning(project, console, ledger, holding).make_plan(playbooks)
     handlers, _ = _pending_work(project, None, "")
@@ -128,15 +131,17 @@ def _run_planning(
     trace: Trace | None = None,
     standing: StandingSteps | None = None,
     outside_calls: OutsideCalls | None = None,
+    observing: Callable[[Observer], Observer] = lambda observer: observer,
 ) -> Plan:
     """Run the playbooks in planning mode. `handlers` are those that earlier runs left pending, by host.
 
     `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `outside_calls` gets
-    the results of calls that may have side effects, or else has them already.
+    the results of calls that may have side effects, or else has them already. `observing` wraps the observer.
     """
     builder = PlanBuilder()
     outside_calls = outside_calls or OutsideCalls()
     view = tracker and tracker.ledger_view
+    only_shown = _is_only_shown(project, view)
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
         closing(ForecastLog(file.name, outside_calls)) as journal,
@@ -151,10 +156,8 @@ def _run_planning(
             console,
             playbooks,
             project.caller.zygote,
-            mode=partial(
-                plan_mode, file.name, view, only_shown=project.request.only_shown, earlier_results=outside_calls.earlier
-            ),
-            observer=WithoutHosts(pending, view.holding.roles.omitted) if view and view.holding else pending,
+            mode=partial(plan_mode, file.name, view, only_shown=only_shown, earlier_results=outside_calls.earlier),
+            observer=observing(pending),
             observing=tracker.observing if tracker else nullcontext,
         )
         if exit_code == INTERRUPTED:
@@ -169,6 +172,11 @@ def _run_planning(
         )
         stored = {host: stored_form(handlers[host]) for host in handlers}
         return replace(builder.build(journal.locations()), overview=overview, pending_handlers=stored)
+
+
+def _is_only_shown(project: Project, view: LedgerView | None) -> bool:
+    """Whether the steps can do without what only the ledger needs. `--skip-unchanged` compares them with that."""
+    return project.request.only_shown and not (view and view.notes_variable_reads)
 
 
 def unread_sources(project: Project) -> tuple[str, ...]:
@@ -202,6 +210,10 @@ class _LedgerPlanning:
         self._stack = stack_of(project)
         self._view = LedgerView(ledger, self._stack, records=False, trusts=project.request.no_refresh)
         self._view.holding = holding
+        requested = project.request.skip_unchanged
+        skips_unchanged = project.settings.skip_unchanged if requested is None else requested
+        self._view.notes_variable_reads = skips_unchanged and holding is None
+        self._dependencies: HostDependencies | None = None
         self._machines = MachineTracker(self._view, project.reads)
         self._outside_calls = OutsideCalls()
 
@@ -220,12 +232,12 @@ class _LedgerPlanning:
         # The trace is the evidence for orphans. A rollback goes by its records, and has no doubts to settle.
         trace = Trace(project, None if self._view.holding else partial(self._plan_revision, checkout.root))
         applied = AppliedSteps(ledger, stack)
-        plan, guards = self._probe_hosts(playbooks, applied, trace)
+        plan, standing = self._probe_hosts(playbooks, applied, trace)
 
         contacted = self._machines.machines
         replaced, void = self._replaced_machines()
-        plan = without_standing(plan, applied.rebuilt_hosts(contacted).union(void))
-        plan = self._compared_with_last_apply(plan, guards)
+        plan = without_standing(plan, applied.rebuilt_hosts(contacted).union(void, standing.reversals.broken_hosts()))
+        plan = self._compared_with_last_apply(plan, standing.guards)
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
         OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
         plan = with_secret_diffs_marked(plan, project.secret_files, ledger)
@@ -247,7 +259,7 @@ class _LedgerPlanning:
         plan = with_removals(project, self._console, ledger, replace(plan, ledger=basis), basis, trace=trace)
         for warning in unmet_requests(plan, requested) if requested else ():
             project.warn(warning)
-        return plan
+        return without_unchanged(project, ledger, plan, basis, self._dependencies) if self._dependencies else plan
 
     def _request_replacements(self) -> dict[str, set[Key]]:
         """Tell the workers what `--replace` names, and return the resources for each of its addresses."""
@@ -263,8 +275,8 @@ class _LedgerPlanning:
 
     def _probe_hosts(
         self, playbooks: Sequence[LoadedPlaybook], applied: AppliedSteps, trace: Trace
-    ) -> tuple[Plan, Guards]:
-        """Run the playbooks with the pending work of earlier runs. Return the plan, and the guards of its actions."""
+    ) -> tuple[Plan, StandingSteps]:
+        """Run the playbooks with the pending work of earlier runs. Return the plan, and what has marked its steps."""
         project, ledger = self._project, self._ledger
         handlers, other_work = _pending_work(project, ledger, self._stack)
         if holding := self._view.holding:  # the work of other hosts stays pending
@@ -285,13 +297,21 @@ class _LedgerPlanning:
             trace=needed_trace,
             standing=standing,
             outside_calls=self._outside_calls,
+            observing=partial(self._observing, standing.guards),
         )
         if holders := running_elsewhere(ledger, plan.hosts):
             project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
         pending = {host: other_work[host] for host in plan.hosts if host in other_work}
         ended = ended_units(project, ledger, pending)
         remaining = {host: tuple(work for work in pending[host] if work not in ended) for host in pending}
-        return replace(plan, pending_work=remaining), standing.guards
+        return replace(plan, pending_work=remaining), standing
+
+    def _observing(self, guards: Guards, observer: Observer) -> Observer:
+        if self._view.holding:
+            return WithoutHosts(observer, self._view.holding.roles.omitted)
+        if self._view.notes_variable_reads:
+            observer = self._dependencies = HostDependencies(observer, guards)
+        return observer
 
     def _plan_revision(
         self, root: str, name: str, hosts: Collection[str], summarize: Callable[[Plan, Trace], Any]

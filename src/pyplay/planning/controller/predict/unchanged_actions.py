@@ -7,6 +7,8 @@ successful apply has left in the ledger.
 A step is also new if it follows from a new one. The restart after a changed file is listed, although the last apply
 has restarted that service, too. So this module follows variables, notifications and includes from step to step.
 
+A change is standing only if the last apply has reversed it (see `recording.controller.reversals`).
+
 Only a routine action can be standing: one that runs on a converged host. If the host's state guards it (see `guards`),
 one run is no evidence of that. A cluster's bootstrap has also run in the last apply, if that was the first.
 """
@@ -22,6 +24,7 @@ from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.plan.model.steps import Expectation, Verdict
 from pyplay.planning.controller.predict.guards import Guard, Guards
+from pyplay.recording.controller.reversals import PlannedReversals
 from pyplay.recording.worker.attachments import steps_of
 from pyplay.run.resume.journal import names_set_by
 
@@ -65,6 +68,7 @@ class StandingSteps:
         self._applied = applied
         self._owing = owing
         self.guards = Guards(owing)
+        self.reversals = PlannedReversals(applied.codec, applied.reversals)
         self._hosts: defaultdict[str, _Host] = defaultdict(_Host)
         self._shared: dict[str, _Origin] = {}  # the variables that a task sets for other hosts, as with `run_once`
 
@@ -79,6 +83,7 @@ class StandingSteps:
             self._marked(result.host, step, by_item[step.item], guard) if step.item in candidates else step
             for step in steps_of(result)
         ]
+        steps = [replace(step, standing=True) if self.reversals.repeats(result.host, step) else step for step in steps]
         self.guards.add(task, result, guard, steps)
 
         is_new = any(step.is_new for step in steps) or any(each.is_new for each in by_item.values())
@@ -153,7 +158,7 @@ def _digest(parts: Sequence[object]) -> str:
 
 
 def without_standing(plan: Plan, machines: Collection[str]) -> Plan:
-    """Return `plan` without standing steps on or for `machines`, which are new since the last apply."""
+    """Return `plan` without standing steps on or for `machines`, for which the last apply is no guide."""
     if not machines:
         return plan
     hosts = dict(plan.hosts)

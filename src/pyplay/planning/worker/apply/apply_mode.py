@@ -19,7 +19,9 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.plan.model.approvals import Approvals
 from pyplay.planning.worker.apply.applied_task import AppliedTask
 from pyplay.planning.worker.apply.comparing import ComparisonRun, ComparisonTerms
+from pyplay.planning.worker.apply.skipped_task import skipped_task
 from pyplay.planning.worker.apply.stopped_hosts import LostReads
+from pyplay.planning.worker.apply.task_checks import compared_plan
 from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.worker.apply.unplanned import PlanExemption, read_in_apply
 from pyplay.planning.worker.observe.overlaps import Overlaps
@@ -64,11 +66,15 @@ class ApplyMode(RunMode):
 
     @cached_property
     def _approvals(self) -> Approvals:
-        return Approvals(self._plan)
+        return Approvals(self._plan.in_full)
 
     @cached_property
     def _removals(self) -> RemovalCheck | None:
         return RemovalCheck(self._approvals) if self._options.strict else None
+
+    @cached_property
+    def _unset(self) -> Mapping[str, frozenset[str]]:
+        return {name: host.skipped.lost for name, host in self._plan.hosts.items() if host.skipped}
 
     @cached_property
     def _overlaps(self) -> Overlaps:
@@ -93,7 +99,7 @@ class ApplyMode(RunMode):
     def _comparison_terms(self) -> ComparisonTerms:
         options = self._options
         return ComparisonTerms(
-            plan=self._plan,
+            plan=compared_plan(self._plan, options),
             approvals=self._approvals,
             tasks={task.address: task for task in self._tasks},
             planned_at=options.planned_at,
@@ -115,6 +121,8 @@ class ApplyMode(RunMode):
         """Return a run of `task` on `host` that is checked against the plan."""
         if (comparison := self._comparisons.pop((host, task.id), None)) is not None:
             return ComparisonRun(TaskRun(context, task, host), comparison, self._comparison_terms)
+        if host in self._plan.hosts and self._plan.hosts[host].skips(task.address):
+            return skipped_task(context, task, host, self._approvals)
         if self.ledger_view and self.ledger_view.holding:
             task = self.ledger_view.holding.task_for(context, task, host, contacts_host=contacts_host(task))
         exemption = self._exemption_of(task, host)
@@ -141,7 +149,7 @@ class ApplyMode(RunMode):
             exemption=exemption,
             action_run=action_run,
             removals=self._removals,
-            lost_reads=LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ()),
+            lost_reads=LostReads(run.host, (work and work.lost) or {}, work.departed if work else (), self._unset),
             watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
             upcoming=work and work.upcoming,
         )

@@ -72,10 +72,18 @@ class StoppedHosts:
 class LostReads:
     """Notices if a task of `host` reads one of the `lost` variables of a stopped host.
 
-    `departed` are the stopped hosts that `ansible_play_hosts` and similar lists no longer have.
+    `departed` are the stopped hosts that `ansible_play_hosts` and similar lists no longer have. `unset` are the
+    variables that the hosts lack which `--skip-unchanged` skips.
     """
 
-    def __init__(self, host: str, lost: Mapping[str, frozenset[str]], departed: Sequence[str]) -> None:
+    def __init__(
+        self,
+        host: str,
+        lost: Mapping[str, frozenset[str]],
+        departed: Sequence[str],
+        unset: Mapping[str, frozenset[str]],
+    ) -> None:
+        self._unset = unset
         self._host = host
         self._lost = lost
         self._departed = [name for name in departed if name != host]
@@ -84,7 +92,7 @@ class LostReads:
 
     def watching(self, base: Templar) -> Templar:
         """Return a templar like `base` whose reads count."""
-        return watched(base, self._note_read) if self._lost else base
+        return watched(base, self._note_read) if self._lost or self._unset else base
 
     def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
         owner = host_of(scope)
@@ -97,6 +105,8 @@ class LostReads:
             self._variable_line = (
                 f"the task reads {variable} of {owner}, but the apply stopped there before the value was set"
             )
+        elif owner != self._host and name in self._unset.get(owner, ()):
+            self._variable_line = f"the task reads `{name}` of {owner}, which is skipped; use --no-skip-unchanged"
 
     def objections(self, *, is_compared: bool = True) -> list[str]:
         """Return why the task must not continue, if it must not.

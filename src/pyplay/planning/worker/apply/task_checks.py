@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.plan.model.approvals import Approvals
-    from pyplay.plan.model.steps import Step
+    from pyplay.plan.model.steps import Plan, Step
     from pyplay.planning.worker.apply.rereads import Reread
     from pyplay.planning.worker.apply.stopped_hosts import LostReads
     from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
@@ -57,6 +57,11 @@ class ApplyOptions:
     is_saved: bool = False
     is_rollback: bool = False
     task_log: str = ""
+
+
+def compared_plan(plan: Plan, options: ApplyOptions) -> Plan:
+    """Return what hosts are compared with first. A skipped host may have changed since the plan was saved."""
+    return plan.in_full if options.is_saved else plan
 
 
 CAUSED_BY_PLAYBOOK = "the playbook itself caused this difference, but --strict allows only planned changes"

@@ -38,6 +38,7 @@ from pyplay.planning.worker.predict.predicted_results import PREDICTED_RESULT_KE
 from pyplay.planning.worker.predict.present_values import with_loop_variables
 from pyplay.planning.worker.predict.probed_item import ItemProbe
 from pyplay.planning.worker.predict.variable_files import VariableFiles
+from pyplay.planning.worker.predict.variable_reads import WatchedTask
 from pyplay.recording.worker.attachments import Attachments, steps_of
 from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.recording.worker.task_recorder import TaskRecorder
@@ -119,7 +120,9 @@ class PlanMode(RunMode):
             setup = _ItemSetup(self._journal, routes={}, only_shown=False, action_run=plan_action)
         else:
             setup = _ItemSetup(self._journal, self._routes, self._only_shown, action_run=None)
-        return _PlannedTask(TaskRun(context, task, host, gate), ledger_view, self._rounds[host], setup)
+        run = TaskRun(context, task, host, gate)
+        planned = partial(_PlannedTask, ledger_view=ledger_view, work=self._rounds[host], setup=setup)
+        return WatchedTask(run, planned) if ledger_view and ledger_view.notes_variable_reads else planned(run)
 
 
 class _ItemSetup(NamedTuple):
