@@ -316,7 +316,7 @@ def propose(
         with console.reporting():
             made = _make(project, console, early_locks, destroy=destroy, rollback=rollback)
             document = create_plan.describe(project, made, shows_private=project.shows_private_text)
-            snapshot = capture.take_snapshot(reads, project, made)
+            snapshot = capture.take_snapshot(reads, project, made.in_full)
     return Proposal(plan=made, document=document, options=request.options(), snapshot=snapshot), project, console
 
 

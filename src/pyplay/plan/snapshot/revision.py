@@ -180,7 +180,7 @@ def _outputs(proposal: Proposal) -> set[str]:
     """Return the files that the plan's tasks make on the controller, and their directories that do not exist yet."""
     snapshot = proposal.snapshot
     outputs: set[str] = set()
-    for name, host in proposal.plan.hosts.items():
+    for name, host in proposal.plan.in_full.hosts.items():
         for step in host.steps:
             for basedir in snapshot.projects:
                 outputs.update(os.path.normpath(path) for path in _written_by(step, name, basedir))

@@ -81,7 +81,8 @@ def apply_plan(
     _announce_to_history(console, plan, options)
     observer = ApplyObserver(plan, project, options)
     with record_apply(project, plan, locks, inputs=inputs, fingerprint=fingerprint) as recording:
-        note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
+        ledger = recording.ledger if recording and project.options.diff else None
+        note_secret_files(plan.in_full, project.secret_files, ledger)
         apply = ApplyProgress(project, console, playbooks, observer, guard=guard, recording=recording, source=source)
         attached = _attach_features(apply, recording) if recording else []
         _run_tasks(apply, options, recording, attached)
