@@ -86,6 +86,13 @@ def test_only_the_edited_host_runs_and_the_others_stay_members(site, keywords):
     assert site.pyplay("drift", "--exit-code").code == 0
 
 
+def test_loop_items_that_share_a_claim_do_not_keep_a_host_from_being_skipped(site):
+    lines = {"lineinfile": {"path": OWN + ".lines", "line": "{{ item.line }}", "mode": "0644", "create": True}}
+    site.converge(web({**lines, "loop": [{"line": "a"}, {"line": "b"}]}))
+    site.apply("site.yml")
+    assert site.skip() == []
+
+
 def test_the_setting_skips_and_the_option_overrides_it(site):
     site.converge(web())
     site.pyplay.write({"ansible.cfg": "[defaults]\ninventory = hosts\n[pyplay]\nskip_unchanged = true\n"})
@@ -154,7 +161,7 @@ def test_a_host_whose_result_another_needs_runs_and_the_plan_says_why(site, expr
     site.edit("lb1")
     assert site.skip() == ["Drain web2"]
     assert site.text("lb1") == "answer"
-    assert "Unchanged, but not skipped: web2, because lb1 reads its variable" in site.last.out
+    assert "Not skipped: web2, because lb1 reads its variable" in site.last.out
 
 
 def test_a_read_that_the_plan_has_not_seen_stops_its_host(site):

@@ -60,7 +60,7 @@ class Overview:
     Attributes:
         restarts: By the stable address of a task that restarts something, how many hosts do so at the same time.
         unread_sources: The inventory sources that could not be read, so that their hosts are missing from the plan.
-        needed_hosts: The unchanged hosts that `--skip-unchanged` does not skip, each with the reason.
+        unskipped_hosts: The hosts without work that `--skip-unchanged` does not skip, each with the reason.
     """
 
     plays: tuple[PlannedPlay, ...] = ()
@@ -68,7 +68,7 @@ class Overview:
     dropped_actions: tuple[DroppedAction, ...] = ()
     moved_actions: tuple[MovedAction, ...] = ()
     unread_sources: tuple[str, ...] = ()
-    needed_hosts: Mapping[str, str] = field(default_factory=dict[str, str])
+    unskipped_hosts: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
 NO_OVERVIEW = Overview()

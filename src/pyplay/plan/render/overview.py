@@ -34,7 +34,7 @@ def overview_document(overview: Overview) -> dict[str, Any]:
         hosts_by_action[task, delegate][host] = None
     return {
         "unread_sources": list(overview.unread_sources),
-        "needed_hosts": [{"host": host, "reason": reason} for host, reason in overview.needed_hosts.items()],
+        "unskipped_hosts": [{"host": host, "reason": reason} for host, reason in overview.unskipped_hosts.items()],
         "rollouts": [_play_document(play) for play in overview.plays if play.rollout.is_rolling or _has_changed(play)],
         "dropped_actions": [
             {"task": task, "delegate": delegate, "hosts": list(hosts)}
@@ -87,10 +87,10 @@ def overview_lines(document: JsonObject, output: Output) -> list[str]:
         lines += ["Changed since the last apply:", *(f"  {line}" for line in changes)]
     if document.get("skipped_hosts") and document["has_work"]:
         lines.append(f"Skipped as unchanged: {names.of(document['skipped_hosts'])}.")
-    needed = defaultdict[str, list[str]](list)
-    for each in document.get("needed_hosts", ()):
-        needed[each["reason"]].append(each["host"])
-    lines += (f"Unchanged, but not skipped: {names.of(hosts)}, because {reason}." for reason, hosts in needed.items())
+    unskipped = defaultdict[str, list[str]](list)
+    for each in document.get("unskipped_hosts", ()):
+        unskipped[each["reason"]].append(each["host"])
+    lines += (f"Not skipped: {names.of(hosts)}, because {reason}." for reason, hosts in unskipped.items())
     for play in document.get("rollouts", ()):
         if play["has_work"] and len(play["batches"]) > 1:
             batches = _batches_text(play["batches"], names, is_brief=not output.verbosity)

@@ -28,6 +28,7 @@ from pyplay.run.stack_names import playbook_name
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
+    from pyplay.ledger.claims import Report
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.overview import PlannedPlay
     from pyplay.plan.model.steps import Basis, HostPlan, Plan, Step
@@ -42,16 +43,17 @@ def without_unchanged(
     if plan.undecided_plays:  # any host may get further tasks
         return plan
     planned = {name for name, _ in planned_hosts(plan)}
-    candidates = planned.intersection(_applied_hosts(project, ledger, basis.stack))
-    candidates.difference_update(basis.void, plan.unreached, _hosts_with_work(plan))
-    unchanged = set(_with_recorded_claims(ledger, plan, basis, sorted(candidates)))
-    reasons = _needed_hosts(planned - unchanged, unchanged, dependencies)
-    skipped = unchanged - reasons.keys()
+    idle = planned.difference(basis.void, plan.unreached, _hosts_with_work(plan))
+    reasons = dict.fromkeys(idle - _applied_hosts(project, ledger, basis.stack), "the last run was no successful apply")
+    reasons |= _unrecorded_tasks(ledger, plan, basis, sorted(idle - reasons.keys()))
+    unchanged = idle - reasons.keys()
+    reasons |= _needed_hosts(planned - unchanged, unchanged, dependencies)
+    skipped = idle - reasons.keys()
     running = planned - skipped
     hosts = {name: _skipped(plan.hosts[name], dependencies.hosts[name], running) for name in skipped}
     plan = replace(plan, hosts={**plan.hosts, **hosts})
     plays = tuple(_without_hosts(play, plan, skipped) for play in plan.overview.plays)
-    return replace(plan, overview=replace(plan.overview, plays=plays, needed_hosts=reasons))
+    return replace(plan, overview=replace(plan.overview, plays=plays, unskipped_hosts=dict(sorted(reasons.items()))))
 
 
 def _applied_hosts(project: Project, ledger: Ledger, stack: str) -> set[str]:
@@ -88,21 +90,22 @@ def _is_work(step: Step) -> bool:
     return step.is_new and not step.is_expected_idle
 
 
-def _with_recorded_claims(ledger: Ledger, plan: Plan, basis: Basis, hosts: list[str]) -> Iterator[str]:
-    """Yield the `hosts` for whose tasks the ledger has the same arguments, and the same state of each resource."""
+def _unrecorded_tasks(ledger: Ledger, plan: Plan, basis: Basis, hosts: list[str]) -> dict[str, str]:
+    """Return the `hosts` for one of whose tasks the ledger has other arguments or another state, with the reason."""
     reads = RoundReads(ledger, Entries.WITHOUT_MEMBERS)
     reads.begin(hosts)
     claims = KnownClaims(reads, basis.stack, SeenMachines(reads, records=False))
     sources = sources_digest(basis.sources or ())
-
-    def is_recorded(host: str, step: Step) -> bool:
-        reports = reports_of(basis.stack, host, step, ledger.codec, sources=sources, with_blobs=False)
-        return all(map(claims.has_claim, reports))
-
+    reasons: dict[str, str] = {}
     for host in hosts:
-        steps = (step for step in plan.hosts[host].steps if step.verdict is Verdict.NONE and not step.standing)
-        if all(is_recorded(host, step) for step in steps):
-            yield host
+        reports: dict[object, Report] = {}  # of the loop items that share a claim, the ledger has the last
+        for step in plan.hosts[host].steps:
+            if step.verdict is Verdict.NONE and not step.standing:
+                of_step = reports_of(basis.stack, host, step, ledger.codec, sources=sources, with_blobs=False)
+                reports.update({(each.key, each.claim.claimant): each for each in of_step})
+        if report := next((each for each in reports.values() if not claims.has_claim(each)), None):
+            reasons[host] = f"the task '{report.claim.name}' or its resource differs from the last apply"
+    return reasons
 
 
 def _needed_hosts(running: set[str], unchanged: Collection[str], dependencies: HostDependencies) -> dict[str, str]:
@@ -117,7 +120,7 @@ def _needed_hosts(running: set[str], unchanged: Collection[str], dependencies: H
         due = [need for need in needs if need.host in unchanged and not added.isdisjoint(need.of)]
         added = {need.host for need in due} - reasons.keys()
         reasons = {need.host: need.reason for need in reversed(due)} | reasons
-    return dict(sorted(reasons.items()))
+    return reasons
 
 
 def _skipped(host: HostPlan, tasks: HostTasks, running: set[str]) -> HostPlan:
