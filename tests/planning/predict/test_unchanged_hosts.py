@@ -89,8 +89,9 @@ def test_only_the_edited_host_runs_and_the_others_stay_members(site, keywords):
 def test_loop_items_that_share_a_claim_do_not_keep_a_host_from_being_skipped(site):
     lines = {"lineinfile": {"path": OWN + ".lines", "line": "{{ item.line }}", "mode": "0644", "create": True}}
     site.converge(web({**lines, "loop": [{"line": "a"}, {"line": "b"}]}))
-    site.apply("site.yml")
-    assert site.skip() == []
+    for _ in range(2):  # the claim may have the arguments of either item
+        site.apply("site.yml")
+        assert site.skip() == []
 
 
 def test_the_setting_skips_and_the_option_overrides_it(site):

@@ -6,6 +6,7 @@ steps that other hosts need (see `host_dependencies`).
 
 from __future__ import annotations
 
+from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -98,13 +99,13 @@ def _unrecorded_tasks(ledger: Ledger, plan: Plan, basis: Basis, hosts: list[str]
     sources = sources_digest(basis.sources or ())
     reasons: dict[str, str] = {}
     for host in hosts:
-        reports: dict[object, Report] = {}  # of the loop items that share a claim, the ledger has the last
+        by_claim: defaultdict[object, list[Report]] = defaultdict(list)  # loop items may share one claim
         for step in plan.hosts[host].steps:
             if step.verdict is Verdict.NONE and not step.standing:
-                of_step = reports_of(basis.stack, host, step, ledger.codec, sources=sources, with_blobs=False)
-                reports.update({(each.key, each.claim.claimant): each for each in of_step})
-        if report := next((each for each in reports.values() if not claims.has_claim(each)), None):
-            reasons[host] = f"the task '{report.claim.name}' or its resource differs from the last apply"
+                for report in reports_of(basis.stack, host, step, ledger.codec, sources=sources, with_blobs=False):
+                    by_claim[report.key, report.claim.claimant].append(report)
+        if reports := next((each for each in by_claim.values() if not any(map(claims.has_claim, each))), None):
+            reasons[host] = f"the task '{reports[0].claim.name}' or its resource differs from the last apply"
     return reasons
 
 
