@@ -286,9 +286,12 @@ class Includes:
 
     def _report(self, task: Task, group: _IncludeGroup) -> None:
         context = self._batch.context
+        hosts = [host for host in group.hosts if not context.observer.skips(task, host)]
+        if not hosts:
+            return
         private = self._batch.is_no_log(task, group.hosts[0])
-        context.reporter.included(group.path, group.hosts, CENSORED_ITEM if private else group.label, task.id)
-        for host in group.hosts:
+        context.reporter.included(group.path, hosts, CENSORED_ITEM if private else group.label, task.id)
+        for host in hosts:
             context.stats.ok(host)
 
 

@@ -151,6 +151,7 @@ def test_a_skipped_host_keeps_its_facts_variables_and_groups(site):
     site.edit("lb1")
     assert site.skip() == []
     assert site.text("lb1") == wanted
+    assert "web" not in site.last.out.partition("PLAY RECAP")[2]
 
 
 @pytest.mark.parametrize("expression", ["hostvars.web2.asked.stdout", "hostvars.web2.derived"])
