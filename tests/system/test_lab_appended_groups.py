@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 import pytest
 
 pytestmark = pytest.mark.lab
@@ -56,12 +58,15 @@ GRANTS = """
 
 
 def test_a_user_who_stays_leaves_the_groups_that_no_task_asks_for(lab):
-    def apply(variables, *words):
+    def apply(variables, *words, code=0):
         run = lab.pyplay(
             "apply", "site.yml", "--auto-approve", "-e", variables, "-i", lab.inventory(hosts=HOST), *words
         )
-        assert run.code == 0, run.out + run.err
+        assert run.code == code, run.out + run.err
         return run.out
+
+    def groups():
+        return [sorted(line.split()[1:]) for line in lab.exec(HOST, "id -Gn found; id -Gn made").splitlines()]
 
     lab("reset", HOST)
     lab.write("site.yml", GRANTS)
@@ -70,7 +75,38 @@ def test_a_user_who_stays_leaves_the_groups_that_no_task_asks_for(lab):
     lab.exec(HOST, "usermod -aG video found", check=True)
     fewer = "{more: [users], admins: []}"
     assert "will be removed from staff, sudo" in apply(fewer)
-    assert "Pruned: 2 restored." in apply(fewer, "--prune")
-    lines = lab.exec(HOST, "id -Gn found; id -Gn made").splitlines()
-    assert [sorted(line.split()[1:]) for line in lines] == [["audio", "users", "video"], ["users"]]
+    said = apply(fewer, "--prune", code=2)
+    assert "Pruned: 2 restored." in said
+    assert "(exit code 2): the membership of user found in audio." in said
+    assert groups() == [["audio", "users", "video"], ["users"]]
+    apply(fewer, *said.rpartition("repeat this command with ")[2].splitlines()[0].split())
+    assert groups() == [["users", "video"], ["users"]]
     assert "Orphans" not in apply(fewer, "--prune")
+    apply("{more: [], admins: []}", "--prune")
+    assert groups() == [["video"], []]
+
+
+def test_a_membership_from_before_the_first_apply_fails_every_prune_until_it_is_settled(lab):
+    def pyplay(command, code=0):
+        words = shlex.split(command)
+        run = lab.pyplay(*words, *([] if "--inventory" in words else ["-i", lab.inventory(hosts=HOST)]))
+        assert run.code == code, run.out + run.err
+        return run.out
+
+    def prune(admins, code=0):
+        lab.write("vars.yml", f"granted: sudo\nadmins: {admins}\n")
+        return pyplay("apply site.yml --prune --auto-approve -e @vars.yml", code)
+
+    def advice(said, start):
+        return said.rpartition(f"{start}: pyplay ")[2].splitlines()[0]
+
+    lab("reset", HOST)
+    lab.write("site.yml", SITE)
+    lab.exec(HOST, "for name in ann bob eve; do useradd -G sudo $name; done", check=True)
+    prune(["ann", "bob", "eve"])
+    prune(["bob", "eve"], code=2)
+    pyplay(advice(prune(["bob", "eve"], code=2), "To remove") + " --auto-approve")
+    assert lab.pyplay(*shlex.split(advice(prune(["eve"], code=2), "To stop tracking"))).code == 0
+    lab.exec(HOST, "gpasswd -d eve sudo", check=True)
+    assert "still grant access" not in prune([])
+    assert lab.exec(HOST, "id -Gn ann; id -Gn bob") == "ann\nbob sudo\n"

@@ -12,6 +12,7 @@ from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Key, Ownership
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.kinds import KINDS
@@ -25,10 +26,12 @@ from pyplay.removal.common.access import grants_access
 from pyplay.removal.common.batches import Schedule, playbook_rollouts
 from pyplay.removal.common.dispositions import FORCE, describe, forced, own_disposition
 from pyplay.removal.common.needs import needs_of
-from pyplay.removal.common.selection import removal_command
+from pyplay.removal.common.selection import existing_command, removal_command
 from pyplay.removal.execute.probing import probe
+from pyplay.removal.execute.reading import read_states
 from pyplay.removal.execute.remover import FAILED, Remover
 from pyplay.removal.orphans.evidence import Reason
+from pyplay.removal.orphans.memberships import membership_key
 from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
@@ -62,6 +65,11 @@ def with_left_access(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -
     return _AccessSearch(remover, plan, basis, trace).orphans()
 
 
+def _name_of(trial: Removal) -> str:
+    name = describe(trial.entry)
+    return f"the membership of {name} in {join_names(trial.revoked, _MAX_NAMED)}" if trial.revoked else name
+
+
 class _AccessSearch:
     """Compares the ledger with what `plan` declares and removes."""
 
@@ -80,10 +88,11 @@ class _AccessSearch:
     def orphans(self) -> Orphans:
         """Return the plan's orphans, with `left_access` and `access_advice`."""
         probed = probe(self._remover, self._not_declared_elsewhere())
-        trials = sorted((each.with_probe(diff=None) for each in probed if not each.gone), key=lambda each: each.key)
+        trials = [each.with_probe(diff=None) for each in probed if not each.gone]
+        trials = sorted((*trials, *self._memberships()), key=lambda each: each.key)
         scopes: defaultdict[str, list[str]] = defaultdict(list)  # by the names of their resources
         for scope, group in by_scope(trials).items():
-            scopes[join_names([describe(each.entry) for each in group], _MAX_NAMED)].append(scope)
+            scopes[join_names([_name_of(each) for each in group], _MAX_NAMED)].append(scope)
         lines = [
             f"Orphans that still grant access on {join_names(group)} (exit code {FAILED}): {names}."
             for names, group in scopes.items()
@@ -97,6 +106,15 @@ class _AccessSearch:
         advice = tuple(dict.fromkeys(self._advice(trials))) if trials else ()
         orphans = replace(self._plan.orphans, removals=tuple(removals))
         return replace(orphans, access_trials=tuple(trials), left_access=tuple(lines), access_advice=advice)
+
+    def _memberships(self) -> Iterator[Removal]:
+        """Yield the revocations that the plan omits, each with only those groups that its user still has."""
+        omitted = self._plan.orphans.access_trials
+        states = read_states(self._remover, {each.key: each.claim for each in omitted})
+        for each in omitted:
+            current = groups_of(states[each.key] or {}) if each.key in states else each.revoked
+            if groups := tuple(group for group in each.revoked if group in current):
+                yield replace(each, revoked=groups)
 
     def _not_declared_elsewhere(self) -> list[Removal]:
         """Return the forced removal of each candidate, unless another name of its machine or a replica declares it."""
@@ -190,7 +208,7 @@ class _AccessSearch:
         """Yield the commands that remove and forget the resources of the probed `trials`, and what they cannot do."""
         request = self._remover.project.request
         removable: defaultdict[bool, list[LedgerEntry]] = defaultdict(list)  # by whether they need `--with-data`
-        for trial in trials:
+        for trial in (each for each in trials if not each.revoked):
             name, dependents = describe(trial.entry), self._dependents[trial.key]
             needing = self._declared_dependent(trial)
             if needing:
@@ -207,5 +225,9 @@ class _AccessSearch:
                     yield f"Removing {name} also deletes {join_names(list(map(describe, with_data)))}, which needs it."
         for needs_data_option, entries in removable.items():
             yield f"To remove: {removal_command(replace(request, with_data=needs_data_option), entries)} {FORCE}"
+        if memberships := [membership_key(each.entry, group).pattern for each in trials for group in each.revoked]:
+            options = shlex.join(word for key in memberships for word in ("--prune-existing", key))
+            command = existing_command(request, "apply", request.max_prune, memberships)
+            yield f"To remove: {command or f'repeat this command with {options}'}"
         keys = shlex.join(trial.entry.shown.pattern for trial in trials)
         yield f"To stop tracking: {self._plan.orphans.forget_command} {keys}"

@@ -204,7 +204,7 @@ class _User(Kind, names="user"):
     def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
         names = super().managed(names, resource, module, args)
         appended = _appended_groups(resource, args)
-        if not appended:
+        if appended is None:
             return names
         return (names - {"groups"}) | {MEMBERSHIP + group for group in appended}
 
@@ -243,13 +243,13 @@ class _Selinux(Kind, names="selinux"):
     facts = ("selinux",)
 
 
-def _appended_groups(user: Resource, args: ModuleOptions) -> set[str]:
-    """Return the groups that a call with `append` asks for, or none if they are secret or not given by name."""
-    groups = args.get("groups")
-    if not groups or not read_boolean(args.get("append")) or "groups" in user.secret:
-        return set()
+def _appended_groups(user: Resource, args: ModuleOptions) -> set[str] | None:
+    """Return the groups that a call appends. None if it has no `append`, or they are secret or not given by name."""
+    groups = args.get("groups") or ""
+    if not read_boolean(args.get("append")) or "groups" in user.secret:
+        return None
     names: set[str] = set()
     for item in groups if is_list(groups) else [groups]:
         names.update(name.strip() for name in str(item).split(","))
     names.discard("")
-    return set() if any(name.isdigit() for name in names) else names
+    return None if any(name.isdigit() for name in names) else names

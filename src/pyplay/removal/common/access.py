@@ -31,6 +31,11 @@ _BY_KIND: dict[str, Callable[[ModuleOptions], bool]] = {
 """Whether a resource grants access, from the arguments of its task."""
 
 
+def can_log_in(user: LedgerEntry) -> bool:
+    """Whether `user` is anything but a system account without a login shell."""
+    return not (has_system_id(user) and str((user.attributes or {}).get("shell")).endswith(("/nologin", "/false")))
+
+
 def grants_access(ledger: Ledger, entry: LedgerEntry) -> bool:
     """Whether the resource of `entry` lets somebody in, and its tasks have declared it and not merely adjusted it."""
     kind = entry.key.kind
@@ -43,8 +48,7 @@ def grants_access(ledger: Ledger, entry: LedgerEntry) -> bool:
     if not claims:
         return False
     if kind == "user":
-        is_for_service = has_system_id(entry) and str(entry.attributes.get("shell")).endswith(("/nologin", "/false"))
-        return not is_for_service and (entry.ownership is Ownership.OWNED or is_declared_whole(ledger, entry, claims))
+        return can_log_in(entry) and (entry.ownership is Ownership.OWNED or is_declared_whole(ledger, entry, claims))
     if kind == "path":
         return entry.attributes.get("type") == "file" and is_declared_whole(ledger, entry, claims)
     arguments = ledger.arguments(claims[0].arguments) or {}

@@ -83,6 +83,12 @@ class ExistingResources:
         self._used.update(matching)
         return matching
 
+    def has_key(self, entry: LedgerEntry) -> bool:
+        """Whether a name matches the resource, and is a key with its kind."""
+        matching = [name for name in self._names if _spells_out(entry, name)]
+        self._used.update(matching)
+        return bool(matching)
+
     def notes(self, expected: Iterable[str]) -> Iterator[str]:
         """Yield a line for each of the `expected` names that has matched nothing so far."""
         for name in expected:

@@ -170,14 +170,16 @@ def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
     return shlex.join(words)
 
 
-def existing_command(request: RunRequest, operation: str, max_prune: int | None = None) -> str:
-    """Return the command that repeats `request`, and also removes the orphans that existed before the first apply.
+def existing_command(
+    request: RunRequest, operation: str, max_prune: int | None = None, existing: Sequence[str] = (EVERY_TASK,)
+) -> str:
+    """Return the command that repeats `request`, with the names `existing` added to its `--prune-existing`.
 
     It is "" if `request` has a `-e NAME=VALUE`, which is not repeated: an apply without it would do something else.
     """
     if not all(value.startswith("@") for value in request.extra_vars):
         return ""
-    request = replace(request, prune_existing=[*dict.fromkeys((*request.prune_existing, EVERY_TASK))])
+    request = replace(request, prune_existing=[*dict.fromkeys((*request.prune_existing, *existing))])
     names = (*_HOST_OPTIONS, *_LEDGER_OPTIONS, *_BECOME_OPTIONS, "stack", "limit", "with_data", "prune_existing")
     limit = () if max_prune is None else ("--max-prune", str(max_prune))
     return shlex.join(("pyplay", operation, *request.playbooks, *_options(request, names), *limit))

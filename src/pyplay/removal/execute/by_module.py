@@ -136,6 +136,8 @@ class ModuleUndo:
         elif rule.roll_back:  # back to an earlier version
             self._undo_options = self._fill_placeholders(rule.roll_back)
             self._expected = dict(applied)
+        elif removal.revoked:  # `_keep_other_groups` fills the list
+            self._undo_options = {"groups": []}
         elif self._is_absent:
             self._undo_options = self._returning_options(former)
         else:
@@ -149,7 +151,7 @@ class ModuleUndo:
             self._name_unit(removal.key.identity.rpartition("/")[2])
         self._granted: set[str] | None = None  # for a user, the groups to leave
         if removal.key.kind == "user" and "groups" in self._undo_options:
-            self._granted = _granted_groups(former, applied, altered)
+            self._granted = set(removal.revoked) or _granted_groups(former, applied, altered)
 
     def _name_unit(self, unit: str) -> None:
         """Make the call name `unit` itself. The task may have used an alias, which disabling the unit has deleted."""

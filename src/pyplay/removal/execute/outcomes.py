@@ -96,7 +96,8 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         return entry
     if removal.revoked:  # a user who has only left some groups
         groups = sorted(groups_of(entry.attributes or {}).difference(removal.revoked))
-        return replace(entry, attributes={**(entry.attributes or {}), "groups": groups})
+        memberships = tuple(group for group in entry.memberships if group not in removal.revoked)
+        return replace(entry, attributes={**(entry.attributes or {}), "groups": groups}, memberships=memberships)
     claims = other_claims(entry, removal.claims)
     if removal.new_claim is not None and all(claim.claimant != removal.new_claim.claimant for claim in claims):
         claims += (removal.new_claim,)

@@ -58,6 +58,7 @@ def search_ledger(
     prunes = project.request.prune
     removals = list[Removal]()
     kept_for_doubt: list[Removal] = []
+    left_memberships: list[Removal] = []
     undecided: set[str] = set()  # the names of tasks
     unwanted: list[ClaimId] = []
     left = 0
@@ -80,6 +81,7 @@ def search_ledger(
         entries = reopened(recorded.values(), is_asked_for)
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
         found = _removals_in_scope(remover, in_scope, entries, existing)
+        found, memberships = with_revocations(remover, in_scope, entries, found, existing)
         if found:
             from pyplay.removal.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
 
@@ -97,6 +99,7 @@ def search_ledger(
         )
         if not prunes:
             continue
+        left_memberships += memberships
         staying = list[Removal]()
         for kept in _kept_for_doubt(in_scope, entries):
             name = in_scope.owners.undecided_task(kept.entry, kept.claim)
@@ -118,7 +121,11 @@ def search_ledger(
         notes += _untracked_modules_note(plan)
     unwanted += ((removal.claim.host, removal.claim.order) for removal in removals if removal.revoked)
     orphans = Orphans(
-        removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
+        removals=tuple(removals),
+        prunes=prunes,
+        notes=(*remover.notes(), *notes),
+        unwanted=tuple(unwanted),
+        access_trials=tuple(left_memberships),
     )
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
 
@@ -145,7 +152,7 @@ def _current_schedule(project: Project) -> Schedule:
 def _removals_in_scope(
     remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry], existing: ExistingResources
 ) -> list[Removal]:
-    """Return the removals for the ended claims among `entries`, and for the groups that users have to leave."""
+    """Return the removals for the ended claims among `entries`."""
     project = remover.project
     decided: list[Removal] = []
     if in_scope.has_ended_claims():
@@ -158,8 +165,7 @@ def _removals_in_scope(
             as_asked=existing.applied_to,
             is_probed=project.request.prune,
         )
-    explained = [_explained(project, in_scope, removal) for removal in decided]
-    return with_revocations(remover, in_scope, entries, explained)
+    return [_explained(project, in_scope, removal) for removal in decided]
 
 
 def _untracked_modules_note(plan: Plan) -> Iterator[str]:
