@@ -7,11 +7,10 @@ ordinary word, such as a domain's name, would garble all other output.
 from __future__ import annotations
 
 import re
-from itertools import filterfalse
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
-from pyplay.language.templating.secrecy.hidden import is_common, is_plain_word
+from pyplay.language.templating.secrecy.hidden import is_plain_word
 from pyplay.language.templating.secrets import Hidden
 from pyplay.remote.module_utils.no_log import MASK, texts_in
 
@@ -22,28 +21,28 @@ if TYPE_CHECKING:
     from pyplay.language.templating.secrets import SecretTexts
 
 _WORD = re.compile(r"[^\W_]+")
-_MIN_WITHIN_WORD = 6  # characters; a shorter value would be found by chance
+_MIN_WITHIN_WORD = 4  # characters; a shorter value would be found in a name by chance
+_MIN_TOKEN = 6  # characters; a shorter value would be found in other output by chance
 
 
 def name_mask(written: object, sent: object, directories: Sequence[str], secrets: SecretTexts) -> Callable[[str], str]:
     """Return a function that masks, in a path, the words of what a task has `sent` to its host.
 
-    What stays are the plain words of the task's arguments as they are `written`, the watched `directories`, and a name
-    that is one short word.
+    What stays are the plain words of the task's arguments as they are `written`, and the watched `directories`.
     """
     values = _words(sent) - set(filter(is_plain_word, _words(written)))
     long_values = [value for value in values if len(value) >= _MIN_WITHIN_WORD]
 
     def mask_word(word: re.Match[str]) -> str:
         found = [value for value in long_values if value in word[0]]
-        for token in filterfalse(is_plain_word, found):
-            secrets.add(Hidden(token))
+        for value in found:
+            if len(value) >= _MIN_TOKEN and not is_plain_word(value):
+                secrets.add(Hidden(value))
         return MASK if found or word[0] in values else word[0]
 
     def mask(path: str) -> str:
         start = _start_of_names(path, directories)
-        names = path[start:].split("/")
-        return path[:start] + "/".join(name if is_common(name) else _WORD.sub(mask_word, name) for name in names)
+        return path[:start] + _WORD.sub(mask_word, path[start:])
 
     return mask
 
