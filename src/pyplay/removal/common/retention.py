@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.model import Claim, LedgerEntry, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
@@ -90,15 +90,15 @@ def decide(
     def removal_of(name: ResourceId) -> Removal:
         return as_asked(own_disposition(by_id[name], ending[name], rules, with_data=with_data))
 
-    users = [removal_of(name) for name in by_id if name.kind == "user" and ending[name]]
-    own_groups = {group.key.id: group for user in users if (group := _own_group(user, by_id))}
-    for name in own_groups.keys() - by_id.keys():
-        by_id[name], ending[name] = own_groups[name], own_groups[name].claims
+    sources = [removal_of(name) for name in by_id if name.kind in ("user", "cron") and ending[name]]
+    companions = {each.key.id: each for source in sources if (each := _companion(source, by_id))}
+    for name in companions.keys() - by_id.keys():
+        by_id[name], ending[name] = companions[name], companions[name].claims
     scope = _ScopeDecider(by_id, ending, wanted)
     orphans: dict[ResourceId, Removal] = {}
     for name in by_id:
         if ending[name] and name not in scope.staying:
-            orphans[name] = as_existing(removal_of(name)) if name in own_groups else removal_of(name)
+            orphans[name] = as_existing(removal_of(name)) if name in companions else removal_of(name)
     releases = scope.releases()
     # A resource whose record cannot be decrypted stays, and so does all that it needs.
     sealed = [removal for removal in orphans.values() if removal.sealed]
@@ -106,25 +106,32 @@ def decide(
     kept = [*sealed, *scope.keep_needed(orphans, _undecided_dependencies(orphans) if is_probed else ())]
     not_kept = {name: removal for name, removal in orphans.items() if name not in scope.staying}
     leaving = {removal.key.id: scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)}
-    leaving |= {removal.key.id: removal for removal in _attached_to(leaving, by_id.values(), rules)}
+    leaving |= {removal.key.id: removal for removal in attached_to(leaving, by_id.values(), rules)}
     return [*releases, *kept, *in_order(leaving.values(), depends_on)]
 
 
-def _own_group(user: Removal, entries: Mapping[ResourceId, LedgerEntry]) -> LedgerEntry | None:
-    """If `user` removes an account that existed before, return the entry of the group that has come with it.
+def _companion(source: Removal, entries: Mapping[ResourceId, LedgerEntry]) -> LedgerEntry | None:
+    """If `source` removes a resource that existed before, return the entry of what `state: absent` would take along.
 
-    Only the task that creates a user reports that group, so the ledger usually lacks it. If it stayed, a later account
-    of that name would get another primary group.
+    That is a user's own group, or the file of a cron job if nothing else is in it. Only the task that creates the
+    resource reports those, so the ledger usually lacks them.
     """
-    entry, key = user.entry, user.key._replace(kind="group")
-    if not user.existing or entry.is_hidden or (entry.attributes or {}).get("group") != key.identity:
+    entry, (scope, kind, identity) = source.entry, source.key
+    if not source.existing or entry.is_hidden:
         return None
-    claim = replace(user.claim, implied=True, along=(entry.key.id,), watched=())
-    group = entries.get(key.id) or LedgerEntry(key=key, attributes={}, claims=(claim,))
-    return group if group.claims and all(claim.implied for claim in group.claims) else None
+    if kind == "user" and (entry.attributes or {}).get("group") == identity:
+        companion = LedgerEntry(key=Key(scope, "group", identity), attributes={})
+    elif kind == "cron" and identity.startswith("/"):
+        empty_file = {"type": "file", "content": text_digest("")}
+        companion = LedgerEntry(key=Key(scope, "path", _file_of(entry.key.id)), attributes=empty_file)
+    else:
+        return None
+    claim = replace(source.claim, implied=True, along=(entry.key.id,), watched=())
+    companion = entries.get(companion.key.id) or replace(companion, claims=(claim,))
+    return companion if companion.claims and all(claim.implied for claim in companion.claims) else None
 
 
-def _attached_to(
+def attached_to(
     leaving: Mapping[ResourceId, Removal], entries: Iterable[LedgerEntry], rules: Rules
 ) -> Iterator[Removal]:
     """Yield a removal for each resource that goes with one of `leaving`, as a grant does with its role.

@@ -137,7 +137,7 @@ class ModuleUndo:
             self._undo_options = self._fill_placeholders(rule.roll_back)
             self._expected = dict(applied)
         elif removal.revoked:  # `_keep_other_groups` fills the list
-            self._undo_options = {"groups": []}
+            self._undo_options = {"groups": list[str]()}
         elif self._is_absent:
             self._undo_options = self._returning_options(former)
         else:

@@ -56,9 +56,7 @@ def search_ledger(
     project = remover.project
     ledger = remover.ledger
     prunes = project.request.prune
-    removals = list[Removal]()
-    kept_for_doubt: list[Removal] = []
-    left_memberships: list[Removal] = []
+    removals, kept_for_doubt, left_memberships = list[Removal](), list[Removal](), list[Removal]()
     undecided: set[str] = set()  # the names of tasks
     unwanted: list[ClaimId] = []
     left = 0
@@ -80,8 +78,7 @@ def search_ledger(
         left_keys = {key for key, entry in recorded.items() if entry.ended}
         entries = reopened(recorded.values(), is_asked_for)
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
-        found = _removals_in_scope(remover, in_scope, entries, existing)
-        found, memberships = with_revocations(remover, in_scope, entries, found, existing)
+        found, memberships = _removals_in_scope(remover, in_scope, entries, existing)
         if found:
             from pyplay.removal.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
 
@@ -151,8 +148,8 @@ def _current_schedule(project: Project) -> Schedule:
 
 def _removals_in_scope(
     remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry], existing: ExistingResources
-) -> list[Removal]:
-    """Return the removals for the ended claims among `entries`."""
+) -> tuple[list[Removal], list[Removal]]:
+    """Return the removals for the ended claims among `entries`, as `with_revocations` completes them."""
     project = remover.project
     decided: list[Removal] = []
     if in_scope.has_ended_claims():
@@ -165,7 +162,8 @@ def _removals_in_scope(
             as_asked=existing.applied_to,
             is_probed=project.request.prune,
         )
-    return [_explained(project, in_scope, removal) for removal in decided]
+    explained = [_explained(project, in_scope, removal) for removal in decided]
+    return with_revocations(remover, in_scope, entries, explained, existing)
 
 
 def _untracked_modules_note(plan: Plan) -> Iterator[str]:

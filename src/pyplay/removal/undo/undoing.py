@@ -33,6 +33,7 @@ from pyplay.removal.common.dispositions import (
 )
 from pyplay.removal.common.needs import needs_of, new_service_state
 from pyplay.removal.common.order import Graph
+from pyplay.removal.common.retention import attached_to
 from pyplay.removal.common.undo_data import undo_data_of
 from pyplay.removal.undo.former_claims import FormerClaims
 from pyplay.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals, listing, task_of
@@ -203,6 +204,9 @@ class RunUndo:
             if self._is_due(entries.get(key), records)
         }
         removals |= kept_by(BEFORE_PROBE, removals, self._facts)
+        forgotten = [each.entry for each in removals.values() if each.disposition is Disposition.FORGET]
+        by_id = {key.id: removal for key, removal in removals.items()}
+        removals |= {each.key: each for each in attached_to(by_id, forgotten, rules)}  # the grants of a new role
         for key, removal in removals.items():
             if removal.disposition is Disposition.RELEASE:  # only its entry is left to set back
                 removals[key] = replace(removal, gone=True)
