@@ -74,7 +74,7 @@ def test_a_rollback_names_the_data_that_a_prune_deleted(server):
     apply(server, "--prune", "--with-data")
     done = server("rollback", "--auto-approve")
     assert (done.code, names(server)) == (2, ["ann", "bob"])
-    assert "the data of account ann." in done.out
+    assert "the data of account ann, because the release deleted it." in done.out
 
 
 @long
@@ -91,6 +91,70 @@ def test_a_grant_goes_with_its_account_and_only_then(server, is_grant_dropped_fi
     assert names(server) == []
     assert server("undo", "last", "--auto-approve").code == 0
     assert names(server) == ["ann", "ann.read"]
+
+
+@long
+@pytest.mark.parametrize("command", [("undo", "last"), ("rollback",)])
+def test_a_new_grant_is_revoked_with_its_new_account_and_otherwise_named(server, command):
+    other = {"name": "Other", "account": {"name": "bob"}}
+    for good, code, remaining in ([other], 0, ["bob"]), ([other, ACCOUNT], 2, ["ann", "ann.read", "bob"]):
+        for tasks in good, [other, ACCOUNT, GRANT]:
+            play(server, *tasks)
+            apply(server)
+        done = server(*command, "--auto-approve")
+        assert (done.code, names(server)) == (code, remaining), done
+    assert "only together with its account" in done.out
+    assert server(*command, "--auto-approve").code == 2
+
+
+ADDING = """#!/usr/bin/python3
+import os
+from ansible.module_utils.basic import AnsibleModule
+
+module = AnsibleModule({"name": {}, "flags": {"default": ""}, "limit": {}}, supports_check_mode=True)
+path = "ROOT/" + module.params["name"]
+old = open(path).read().split() if os.path.exists(path) else []
+new = [module.params["limit"], *sorted({*old[1:], *module.params["flags"].split()})]
+if new != old and not module.check_mode:
+    open(path, "w").write(" ".join(new))
+module.exit_json(changed=new != old)
+"""
+
+
+@long
+@pytest.mark.parametrize(("flags", "code"), [({}, 0), ({"flags": "superuser"}, 2)])
+def test_a_rollback_names_a_privilege_that_the_revisions_task_does_not_revoke(server, flags, code):
+    declarations = {"account": {"kind": "account", "identity": ["name"], "undo": REMOVE}}
+    server.write({"resources.yml": json.dumps({"pyplay_resources": declarations})})
+    server.write({"library/account.py": ADDING.replace("ROOT", str(server.root))})
+    for options in {"limit": "1"}, {"limit": "2", **flags}:
+        play(server, {"name": "Account", "account": {"name": "ann", **options}})
+        apply(server)
+    done = server("rollback", "--auto-approve")
+    assert (done.code, (server.root / "ann").read_text().split()) == (code, ["1", *flags.values()]), done
+    assert ("account ann, because the release's `flags` is still in effect." in done.out) == bool(flags)
+    if flags:
+        assert server("rollback", "--auto-approve").code == 2
+
+
+@long
+@pytest.mark.parametrize("existed", [False, True])
+def test_a_cron_file_goes_with_its_last_job_and_returns_with_it(pyplay, existed):
+    def jobs(*job_names):
+        cron = {"name": "{{ item }}", "cron_file": "{{ playbook_dir }}/t/{{ item[0] }}", "user": "root", "job": "true"}
+        play(pyplay, {"name": "Jobs", "cron": cron, "loop": job_names})
+
+    pyplay.write({"t/c": "# by hand\n"})
+    jobs("a1", "b1", "b2", "c1")
+    if existed:
+        assert pyplay("site.yml", "-clocal").code == 0
+    apply(pyplay)
+    before = {name: (pyplay.root / "t" / name).read_text() for name in "abc"}
+    jobs("b2")
+    apply(pyplay, "--prune", "--prune-existing=*")
+    assert names(pyplay) == ["b", "c"]
+    assert (done := pyplay("rollback", "--auto-approve")).code == 0, done
+    assert {name: (pyplay.root / "t" / name).read_text() for name in "abc"} == before
 
 
 @long

@@ -91,8 +91,8 @@ def test_what_remains_is_named(site):
     site.apply("two", more=f"- {{name: Migrate, command: 'true'}}\n        {protected}")
     assert site.run("rollback", "--check").code == 2
     said = site.rollback(code=2).out
-    assert "Not rolled back on a, b, c: the task 'Migrate'." in said
-    assert f"Not rolled back on a: path {site.top}/a.key." in said
+    assert "Not rolled back on a, b, c: the task 'Migrate', because pyplay does not know what" in said
+    assert f"Not rolled back on a: path {site.top}/a.key, because it has prevent_destroy." in said
     assert site.files == everywhere("one") | {f"{host}.key": "k" for host in "abc"}
 
 
@@ -430,7 +430,7 @@ def test_a_command_in_a_loop_remains_only_if_the_newer_revision_ran_it_for_more_
     site.apply("two", more=task.replace("PORTS", "[22, 80]"))
     site.rollback()
     site.apply("two", more=task.replace("PORTS", "[22, 80, 9100]"))
-    assert "Not rolled back on a, b, c: the task 'Open'." in site.rollback(code=2).out
+    assert "Not rolled back on a, b, c: the task 'Open', because" in site.rollback(code=2).out
     revisions = [run["stored_revision"] for run in json.loads(site.run("runs", "applied", "--json").out)]
     assert [revision == revisions[0] for revision in revisions] == [True, False, True, False, True]
 

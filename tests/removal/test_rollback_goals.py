@@ -129,7 +129,7 @@ def test_a_rebuilt_directory_is_named_only_if_the_release_began_to_empty_it(site
     site.apply("one", *ONE_HOST, "-e", "v=2", more=more)
     said = site.rollback(code=code).out
     assert {file.name: file.read_text() for file in (site.top / "a.d").iterdir()} == {"x": "1", "1": "1"}
-    assert (f"the contents of path {site.top}/a.d." in said) == bool(code)
+    assert (f"the contents of path {site.top}/a.d, because" in said) == bool(code)
 
 
 def test_a_link_whose_target_a_command_deletes_is_named(site):
@@ -140,7 +140,7 @@ def test_a_link_whose_target_a_command_deletes_is_named(site):
     )
     for version in "v=1", "v=2":
         site.apply("one", *ONE_HOST, "-e", version, more=more)
-    assert f"Not rolled back on a: path {site.top}/a.r/.current." in site.rollback(code=2).out
+    assert f"Not rolled back on a: path {site.top}/a.r/.current, because" in site.rollback(code=2).out
 
 
 def test_a_rollback_that_left_something_is_repeated_until_another_apply_follows(site):
@@ -219,7 +219,7 @@ def test_the_script_of_a_migration_goes_if_the_revision_runs_its_own(site):
     )
     for version in "12":
         site.apply("one", *ONE_HOST, "-e", f"v={version}", more=more)
-    assert "Not rolled back on a: the task 'Migrate'." in site.rollback(code=2).out
+    assert "Not rolled back on a: the task 'Migrate', because" in site.rollback(code=2).out
     assert site.files == {"a": "one", "a.1": "true"}
 
 
@@ -230,7 +230,34 @@ def test_a_resource_that_a_command_changes_again_is_found_by_the_last_reading(si
         site.apply(text, *ONE_HOST, more=spoil)
     site.run.write({"../spoil": "yes"})
     assert site.run("rollback", "--check").code == 0
-    assert f"Not rolled back on a: path {site.top}/a." in site.rollback(code=2).out
+    said = site.rollback(code=2).out
+    assert f"Not rolled back on a: path {site.top}/a, because it differs from the recorded state in content." in said
+
+
+@pytest.mark.parametrize(
+    ("command", "code", "heading"),
+    [("mktemp {{ f }}.XXXX", 0, "Left"), ("grep -q one {{ f }} || touch {{ f }}.new", 2, "Not rolled back")],
+)
+def test_the_files_that_a_repeated_command_created_are_named(site, command, code, heading):
+    site.run.environ["PYPLAY_WATCHED_DIRECTORIES"] = str(site.top)
+    more = tasks(f'{{name: Generate, shell: "{command}"}}')
+    site.apply("one", *ONE_HOST, more=more)
+    before = site.files
+    site.apply("two", *ONE_HOST, more=more)
+    said = site.rollback(code=code).out
+    names = ", ".join(f"{site.top}/{name}" for name in sorted(site.files.keys() - before.keys()))
+    assert f"{heading} on a: {names}, because no rollback deletes what the task 'Generate' created." in said
+    if code:
+        site.rollback(code=2)
+        (site.top / "a.new").unlink()
+        site.rollback()
+
+
+def test_the_backups_of_a_file_are_named(site):
+    more = tasks('{copy: {dest: "{{ f }}.conf", content: "{{ v }}", backup: true}}')
+    for version in "12":
+        site.apply("one", *ONE_HOST, "-e", f"v={version}", more=more)
+    assert f"Left on a: the backups of {site.top}/a.conf, because" in site.rollback().out
 
 
 def test_a_copy_goes_if_its_source_is_intact(site):

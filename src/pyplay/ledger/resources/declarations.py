@@ -184,6 +184,13 @@ class Declaration:
         known = {name for option in (*identifying, *self.attributes, *self.harmless) for name in _spellings(option)}
         return [name for name, value in args.items() if name not in known and value is not None and name[:1] != "_"]
 
+    def settings_in(self, args: ModuleOptions) -> dict[str, Any]:
+        """Return the options in `args` that say how a resource should be, and not which it is or how to reach it."""
+        naming = (*self.identity, self.each, self.file, *self.endpoint, *self.place)
+        excluded = {name for option in naming for name in _spellings(option)}
+        given = {name: value for name, value in args.items() if value is not None and name not in excluded}
+        return {name: value for name, value in given.items() if not name.startswith(("_", "login"))}
+
     def only_file(self, args: ModuleOptions) -> str:
         """Return the file that is the whole effect of a call with `args`, or ""."""
         if not self.whole_file or has_any_value(args, self.actions):

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 class Goal(NamedTuple):
     """The changes of one resource, oldest first, each with its undo data.
 
-    It `was_wiped` if a directory above it was removed first. Its earlier state is then unknown.
+    It `was_wiped` if a directory above it, or the lines in it, went first. Its earlier state is then unknown.
     """
 
     records: Sequence[ChangeRecord]
@@ -84,7 +84,8 @@ class Goal(NamedTuple):
     def is_change(self) -> bool:
         """Whether the resource differs from before. A task that only repeats itself, as `touch` does, leaves none."""
         earlier = self.earlier_claim
-        is_repeated = earlier is not None and earlier.arguments == self.records[-1].entry.claims[0].arguments
+        arguments = {record.entry.claims[0].arguments for record in self.records}
+        is_repeated = earlier is not None and arguments == {earlier.arguments}
         return self._has_other_attributes or kind_of(self.key.kind).saves_nothing or not is_repeated
 
     @property
@@ -209,12 +210,16 @@ def _changed_back(changes: Iterable[ChangeRecord]) -> set[Key]:
 
 
 def _wiped(changes: Iterable[ChangeRecord]) -> set[Key]:
-    """Return the resources whose first change follows the removal of a directory above them."""
+    """Return the resources whose first change follows the removal of a directory above them, or of all their lines."""
     emptied: defaultdict[str, set[str]] = defaultdict(set)  # by scope
+    edited: set[tuple[str, str]] = set()  # the files from which a prune has removed lines, each with its scope
     is_wiped: dict[Key, bool] = {}
     for change in changes:
         key = change.entry.key
-        is_wiped.setdefault(key, key.id.file.startswith(tuple(emptied[key.scope])))
+        is_emptied_file = change.change is Change.REMOVE and (key.scope, key.identity) in edited
+        is_wiped.setdefault(key, is_emptied_file or key.id.file.startswith(tuple(emptied[key.scope])))
+        if change.is_removal and kind_of(key.kind).is_part:
+            edited.add((key.scope, key.id.file))
         if _removes_directory(change):
             emptied[key.scope].add(f"{key.identity}/")
     return {key for key in is_wiped if is_wiped[key]}

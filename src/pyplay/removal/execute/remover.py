@@ -27,7 +27,7 @@ from pyplay.ledger.machines import aliases, known_machines
 from pyplay.ledger.model import Ownership, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import prefetched
-from pyplay.ledger.resources.declarations import Declarations
+from pyplay.ledger.resources.declarations import Declaration, Declarations
 from pyplay.ledger.runs import amend
 from pyplay.ledger.selection import Selection
 from pyplay.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine, by_scope
@@ -134,13 +134,13 @@ class Remover:
         """Return the rule that says how to remove or restore the resource of `entry`."""
         return rule_of(self.ledger, self._declarations, entry, claim)
 
-    def is_declared(self, claim: Claim) -> bool:
-        """Whether a `resources.yml` describes the module of `claim`."""
-        return bool(self._declarations.get(claim.action) or self._declarations.get(claim.module))
+    def declaration(self, claim: Claim) -> Declaration | None:
+        """Return how a `resources.yml` describes the module of `claim`, if one does."""
+        return self._declarations.get(claim.action) or self._declarations.get(claim.module)
 
     def is_replicated(self, removal: Removal) -> bool:
         """Whether a server may share the resource of `removal` with other hosts, as in a database cluster."""
-        declaration = self._declarations.get(removal.claim.action) or self._declarations.get(removal.claim.module)
+        declaration = self.declaration(removal.claim)
         return declaration is not None and declaration.kind == removal.key.kind and declaration.replicated
 
     def may_take_data(self, stack: str, entry: LedgerEntry, claim: Claim) -> bool:

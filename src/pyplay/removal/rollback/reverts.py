@@ -19,7 +19,7 @@ from pyplay.base.state import timed_name
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.drift import drifted_attributes
-from pyplay.ledger.model import LedgerEntry, Ownership
+from pyplay.ledger.model import Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.runs import read_runs
@@ -48,7 +48,7 @@ from pyplay.report.shown import join_names
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
 
-    from pyplay.ledger.model import ChangeRecord, Key
+    from pyplay.ledger.model import ChangeRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.plan.model.steps import Plan, Step
     from pyplay.recording.controller.net_changes import Goal
@@ -240,27 +240,30 @@ class Reverts:
         dropped = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
         dropped = list({each.claim.claimant: each for each in dropped if has_reported_change(each)}.values())
         # A described module's action, such as ufw's log level, is a setting. Its files show whether it was set back.
-        repeated = (each for each in dropped if remover.is_declared(each.claim) and actions.has_task(each.claim))
+        repeated = (each for each in dropped if remover.declaration(each.claim) and actions.has_task(each.claim))
         settings = {each.claim.claimant: self._newer.files_of(each) for each in repeated}
         self._settings = list({file.key: file for own in settings.values() for file in own}.values())
         dropped = [each for each in dropped if not settings.get(each.claim.claimant)]
         files = remaining_files(self._ledger, self.share.target.stack, affected, removals, lambda _: False)
-        left = [
-            *((each.claim, f"the task '{each.claim.shown_name}'") for each in dropped),
+        unknown = "pyplay does not know what the task changed"
+        self._left = [
+            *(remainder.Left(each.claim, f"the task '{each.claim.shown_name}'", unknown) for each in dropped),
+            *remainder.backups(self._goals.values(), self._ledger),
             *remainder.unrecorded(self._goals.values(), self._changes.emptied, planned),
             *remainder.lost_data(self._goals.values(), remover),
             *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, Slot(0, 0)).task),
         ]
-        self._certain = [*remainder.remaining_lines(left), *notes_on(files), *self._doubts(plan, remover.project)]
+        self._certain = [*notes_on(files), *self._doubts(plan, remover.project)]
+        self._named_files = {Key(machine, "path", file.path) for machine, file in files}
+        self._named_files.update(each.key for each in self._settings)
         self._gone = {each.key for each in removals if each.gone}
-        kept = {each.key for each in removals if not (each.changes or each.gone)}
-        kept |= set(self.holding.frozen).difference(each.key for each in removals)  # no task changes those either
-        notes = self._remain([goal for key, goal in self._goals.items() if key in kept])
+        self._kept = self._reasons_to_keep(removals)
+        notes = self._remain(remainder.left_of(self._goals[key], reason) for key, reason in self._kept.items())
 
         keys = {removal.key for removal in removals}.union(planned.held)
         released = (each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE)
         forgotten = (*(each for each in released if each.claim.host in affected), *self._only_found(affected))
-        reason = "cannot be undone: pyplay does not know what the task changed"
+        reason = f"cannot be undone: {unknown}"
         shown = [
             *self._with_own_entries(removals),
             *self._newer.with_observed_files(replace(each, reason=reason) for each in dropped),
@@ -278,19 +281,42 @@ class Reverts:
         )
         return replace(plan, orphans=orphans)
 
-    def _remain(self, unmet: Sequence[Goal]) -> list[str]:
-        """Note that the goals `unmet` remain, and return the lines that say so. A by-product fails no rollback."""
-        lines = remainder.remaining_lines(remainder.named(goal) for goal in unmet if not remainder.is_by_product(goal))
-        self.remaining = [*lines, *self._certain]
-        by_products = (remainder.named(goal) for goal in unmet if remainder.is_by_product(goal))
-        return [*self.remaining, *remainder.remaining_lines(by_products, "Left")]
+    def _reasons_to_keep(self, removals: Sequence[Removal]) -> dict[Key, str]:
+        """Return the goals that neither `removals` nor a task will reach, each with the reason."""
+        reasons = dict.fromkeys(self.holding.frozen, "its earlier state cannot be restored")
+        reasons |= dict.fromkeys(self._changes.superseded, "another run changed it later")
+        for removal in removals:
+            if removal.changes or removal.gone:
+                reasons.pop(removal.key, None)
+            else:
+                reasons[removal.key] = removal.reason.removeprefix("cannot be undone: ") or "it cannot be restored"
+        return {key: reasons[key] for key in self._goals if key in reasons}
+
+    def _remain(self, found: Iterable[remainder.Left]) -> list[str]:
+        """Note that `found` remains besides what is certain to, and return the lines that say so."""
+        left = [*found, *self._left]
+        self.remaining = [*remainder.remaining_lines(each for each in left if not each.is_by_product), *self._certain]
+        return [*self.remaining, *remainder.remaining_lines(each for each in left if each.is_by_product)]
 
     def verify(self, remover: Remover, run: str) -> list[str]:
         """Compare the hosts with their goals after the rollback `run`, and return the lines on what differs."""
+        from pyplay.removal.rollback.lasting_options import lasting_options  # noqa: PLC0415  # it loads workers' code
+
         goals = [goal for goal in self._goals.values() if goal.claim.host in self._planned.hosts]
         restored = self._gone.union(each.key for each in remover.done if not each.reason or not each.former)
-        self._certain += remainder.remaining_lines(remainder.unmet_settings(remover, self._settings))
-        return self._remain(list(remainder.unmet_goals(remover, goals, self._planned, restored, run)))
+        unmet = remainder.unmet_goals(remover, goals, self._planned, restored, run)
+        reasons = {goal.key: self._kept.get(goal.key, reason) for goal, reason in unmet}
+        set_again = self._goals.keys() - reasons.keys() - restored
+        reasons |= lasting_options(remover, (goal for goal in goals if goal.key in set_again))
+        left = [remainder.left_of(self._goals[key], reason) for key, reason in reasons.items()]
+        left += remainder.unmet_settings(remover, self._settings)
+
+        hosts = self._planned.hosts.keys() - self._fresh
+        all_records = (*self._changes.records, *self._ledger.changes(run))
+        records = [each for each in all_records if any(claim.host in hosts for claim in each.entry.last_claims)]
+        rollbacks = {run, *(each.name for each in self.subject.runs if each.rolls_back_to)}
+        left += remainder.created_files(remover, records, rollbacks, self._named_files)
+        return self._remain(left)
 
     def returning(self) -> list[str]:
         """Return the lines with which the preview starts."""
