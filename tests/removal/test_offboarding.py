@@ -128,10 +128,11 @@ def test_a_rollback_names_a_privilege_that_the_revisions_task_does_not_revoke(se
     server.write({"resources.yml": json.dumps({"pyplay_resources": declarations})})
     server.write({"library/account.py": ADDING.replace("ROOT", str(server.root))})
     for options in {"limit": "1"}, {"limit": "2", **flags}:
-        play(server, {"name": "Account", "account": {"name": "ann", **options}})
+        settings = {"name": "Settings", "account": {"name": "ann", "flags": "login", **options}}
+        play(server, settings, {"name": "Again", "account": {"name": "ann", "limit": options["limit"]}})
         apply(server)
     done = server("rollback", "--auto-approve")
-    assert (done.code, (server.root / "ann").read_text().split()) == (code, ["1", *flags.values()]), done
+    assert (done.code, (server.root / "ann").read_text().split()) == (code, ["1", "login", *flags.values()]), done
     assert ("account ann, because the release's `flags` is still in effect." in done.out) == bool(flags)
     if flags:
         assert server("rollback", "--auto-approve").code == 2

@@ -14,6 +14,7 @@ from pyplay.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.calls.examine import Terms, examine
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.machines import may_use
+from pyplay.removal.common.retention import task_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -76,9 +77,11 @@ def _trials(remover: Remover, goal: Goal, entry: LedgerEntry | None) -> Iterator
     claims = [claim for claim in (entry.claims if entry else ()) if claim.module == goal.claim.module]
     if declaration is None or declaration.by_id or not (claims and claims[-1].present):
         return
-    claim = claims[-1]
-    arguments = remover.ledger.arguments(claim.arguments) or {}
-    for digest in dict.fromkeys(record.entry.claims[0].arguments for record in goal.records):
+    # Several tasks may manage the resource. What any of them declares belongs to the revision.
+    calls = {task_of(claim): (claim, remover.ledger.arguments(claim.arguments) or {}) for claim in claims}
+    released = {record.entry.claims[0].arguments: task_of(record.entry.claims[0]) for record in goal.records}
+    for digest, task in released.items():
+        claim, arguments = calls.get(task) or calls[task_of(claims[-1])]
         for option, value in declaration.settings_in(remover.ledger.arguments(digest) or {}).items():
-            if arguments and value != arguments.get(option):
+            if arguments and all(value != declared.get(option) for _, declared in calls.values()):
                 yield _Trial(goal.key, claim, option, {**arguments, option: value})
