@@ -18,6 +18,8 @@ def colleague(pyplay, tmp_path_factory):
     hosts = "web1 ansible_connection=local\nweb2 ansible_connection=local\n"
     pyplay.write({"hosts": hosts, "staging": hosts, "ansible.cfg": "[defaults]\ninventory = hosts\n"})
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": TASKS}])})
+    down = {"ansible_connection": "{{ 'ssh' if inventory_hostname == 'web2' else 'local' }}"}
+    pyplay.write({"down.yml": json.dumps(down | {"ansible_host": "127.0.0.1", "ansible_port": 1})})
     pyplay.environ["PYPLAY_LEDGER_URL"] = str(tmp_path_factory.mktemp("shared") / "ledger.db")
     state = str(tmp_path_factory.mktemp("colleague"))
     return lambda *words: pyplay(*words, XDG_STATE_HOME=state)
@@ -33,7 +35,8 @@ def states(pyplay, *words):
         ([APPLY], ["ok", "ok"]),
         ([(*APPLY, "--limit", "web1")], ["ok", "never"]),
         ([(*APPLY, "--tags", "conf")], ["incomplete", "incomplete"]),
-        ([APPLY, (*APPLY, "-e", "broken=web2")], ["ok", "incomplete"]),
+        ([APPLY, (*APPLY, "-e", "broken=web2")], ["ok", "failed"]),
+        ([(*APPLY, "-e", "@down.yml")], ["ok", "unreachable"]),
         ([(*APPLY, "-e", "broken=web2"), APPLY], ["ok", "ok"]),
         ([APPLY, ("destroy", "site.yml", "--auto-approve")], ["reverted", "reverted"]),
         ([(*APPLY, "--tags", "conf"), ("undo", "last", "--auto-approve")], ["reverted", "reverted"]),

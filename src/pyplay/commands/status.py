@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.run.history.row_states import Document
     from pyplay.run.project import Project
 
-_ASPECTS = {"ok": SUCCESS, "incomplete": FAILURE, "unfinished": FAILURE}
+_ASPECTS = {"ok": SUCCESS, **dict.fromkeys(("failed", "unreachable", "incomplete", "unfinished"), FAILURE)}
 
 
 def shared_applies(project: Project) -> list[Document]:
@@ -72,11 +72,11 @@ def _newest_results(ledger: Ledger, sources: str) -> Iterator[tuple[tuple[str, s
 
 
 def _result_of(run: RunRecord, host: str) -> str:
-    """Return the result of an apply on `host`. The ledger does not say why a host has not completed it."""
+    """Return the result of an apply on `host`."""
     if run.undone or host in run.undone_hosts:
         return "reverted"
     if host in run.incomplete:
-        return "incomplete" if run.ended else "unfinished"
+        return run.failures.get(host, "incomplete") if run.ended else "unfinished"
     has_outcome = run.succeeded or run.incomplete
     return "ok" if has_outcome and not run.selection else "partial"
 

@@ -100,8 +100,25 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
         override="" if resource.changes else entry.override,
         reading="" if has_new_files else entry.reading,
         secret=_secret_names(entry, resource),
+        memberships=_memberships(entry, report) if entry.key.kind == "user" else (),
         run=run if resource.changes else entry.run,
     )
+
+
+def declared_groups(user: LedgerEntry) -> set[str]:
+    """Return the groups that tasks declare or have declared for `user`. Before ledger 11, only its claims had them."""
+    watched = {name for claim in user.last_claims for name in claim.watched}
+    return {*user.memberships, *watched_groups(watched)}
+
+
+def _memberships(user: LedgerEntry, report: Report) -> tuple[str, ...]:
+    """Return the new value of `user.memberships`. A group stays in it after its task has stopped declaring it."""
+    resource, watched = report.resource, report.claim.watched
+    if resource.after is None or "groups" in (*user.secret, *resource.secret):
+        return ()
+    current = groups_of(resource.after)
+    declared = current if "groups" in watched else declared_groups(user) | watched_groups(watched)
+    return tuple(sorted(declared & current))
 
 
 def _claimed_again(entry: LedgerEntry, found: Attributes | None) -> LedgerEntry:

@@ -46,7 +46,7 @@ _CLAIM_FIELDS = tuple(name for name in Claim.__annotations__ if name not in (*_A
 _OWNERSHIPS = {item.value: item for item in Ownership}
 _IN_CLEAR = b"in clear: "
 _SENSITIVE_FIELDS = ("address", "item", "name", "title", "route", "lifecycle", "along")  # these may hold a secret
-_ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "override", "secret", "run")
+_ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "override", "memberships", "secret", "run")
 
 
 def portable_arguments(args: ModuleOptions) -> dict[str, Any]:
@@ -231,6 +231,7 @@ class RowCodec:
             pending=body.get("pending", False),
             accepted=body.get("accepted", False),
             override=body.get("override", ""),
+            memberships=tuple(body.get("memberships", ())),
             secret=secret,
             run=body.get("run", ""),
             version=version,

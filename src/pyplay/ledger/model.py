@@ -238,6 +238,7 @@ class LedgerEntry:
         reading: How the last apply has left the resource (see `readings.py`). Empty if no apply has read it.
         override: The digests of the differences that do not count as drift: those that a recursive call still found at
             the end of the apply, those that were accepted, or those that later tasks have made under release 0.7.
+        memberships: For a user, the supplementary groups that tasks have declared, and that no prune has revoked.
         secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, or 0 for a new entry. Each write adds one.
@@ -261,6 +262,7 @@ class LedgerEntry:
     version: int = 0
     alias: str = ""
     reading: str = ""
+    memberships: tuple[str, ...] = ()
 
     @property
     def shown(self) -> Key:

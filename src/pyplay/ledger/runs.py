@@ -50,6 +50,7 @@ class RunRecord:
         commit: The git commit from which that revision was applied, if any.
         selection: The options of that apply which select tasks, such as `tags`.
         incomplete: The hosts of its plan that have not completed the revision.
+        failures: Those of them that have failed or were unreachable, each with that word.
         succeeded: Whether all hosts that could be reached have completed it.
         rolls_back_to: For a rollback, the apply whose revision it has.
         takes_back: For a rollback, the runs that it reverts. None before schema 11.
@@ -86,6 +87,7 @@ class RunRecord:
     commit: str = ""
     selection: Mapping[str, Any] = field(default_factory=dict[str, Any])
     incomplete: Sequence[str] = ()
+    failures: Mapping[str, str] = field(default_factory=dict[str, str])
     succeeded: bool = False
     rolls_back_to: str = ""
     takes_back: Sequence[str] | None = None

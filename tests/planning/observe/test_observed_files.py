@@ -234,7 +234,9 @@ def test_nothing_that_a_command_with_no_log_destroys_is_shown_or_saved(pyplay, e
         pytest.param({"command": "touch {{ etc }}/Zk4qT9vLw2.key"}, "********.key", id="a literal token"),
         pytest.param({"command": "touch {{ etc }}/{{ phrase }}.key"}, "********-********.key", id="plain words"),
         pytest.param(shell("Make", "touch id$T.key", environment={"T": "{{ token }}"}), "********.key", id="derived"),
-        pytest.param({"command": "touch {{ etc }}/{{ 'shop' }}"}, "shop", id="a short word"),
+        pytest.param({"command": "touch {{ etc }}/{{ 'shop' }}"}, "shop", id="a literal word"),
+        pytest.param({"command": "touch {{ etc }}/{{ phrase[:5] }}"}, "********", id="a short word"),
+        pytest.param(shell("Make", "touch a$T.key", environment={"T": "{{ 4700 + 11 }}"}), "********.key", id="a PIN"),
         pytest.param(shell("Make", "echo {{ token }} >server.key"), "server.key", id="a name without a value"),
     ],
 )
@@ -242,11 +244,12 @@ def test_the_values_of_a_task_with_no_log_are_masked_in_the_names_of_its_files(p
     write_play(
         pyplay, etc, task | {"name": "Make", "no_log": True, "vars": {"token": "Zk4qT9vLw2", "phrase": "horse-staple"}}
     )
+    before = set(etc.iterdir())
     out = run(pyplay, *APPLY, "-v")
     assert listed(out, etc) == [f"created {shown}"]
     out += run(pyplay, "runs", "changes", "--host", "localhost", "--json") + run(pyplay, "runs", "show", "--json")
     out += run(pyplay, "undo", "last", "--check", "--restore-files", "Make") + run(pyplay, *UNDO, code=2)
-    [file] = etc.glob(shown.replace("********", "*"))
+    [file] = set(etc.iterdir()) - before
     file.write_text("used")
     out += run(pyplay, "drift") + run(pyplay, "drift", "--json")
     assert ("Zk4qT9" in out, "horse" in out) == (False, False)
@@ -264,12 +267,14 @@ def test_a_name_stays_masked_for_later_tasks_and_applies_but_its_plain_words_do_
     make = shell(
         "Make", "touch {{ token }} {{ site }}.pem", no_log=True, vars={"token": "Zk4qT9vLw2", "site": "shopping"}
     )
+    copy = {"copy": {"dest": "{{ etc }}/{{ word }}.pem", "content": "x"}, "no_log": True, "vars": {"word": "sesame"}}
     later = shell("Extend", "for file in Z* s*.pem; do echo x >>$file; done; touch shopping.conf")
-    for tasks in (make, later), (later,):
+    for tasks in (make, copy, later), (later,):
         write_play(pyplay, etc, *tasks)
         out = run(pyplay, *APPLY) + run(pyplay, "undo", "last", "--check", code=2)
         out += run(pyplay, "runs", "show", "--json") + run(pyplay, "destroy", "site.yml", "--check")
         assert ("Zk4qT9" in out, "shopping.pem" in out, "shopping.conf" in out) == (False, False, True), out
+        assert "sesame" not in out
 
 
 def test_a_later_diff_hides_what_a_secret_task_has_written_and_the_ledger_encrypts_it(pyplay, etc):

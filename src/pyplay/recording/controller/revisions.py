@@ -44,6 +44,7 @@ def _renamed(run: RunRecord, moves: Sequence[Move]) -> RunRecord:
         stack=apply_moves(run.stack, "stack", moves),
         seen={apply_moves(host, "host", moves): count for host, count in run.seen.items()},
         incomplete=[apply_moves(host, "host", moves) for host in run.incomplete],
+        failures={apply_moves(host, "host", moves): result for host, result in run.failures.items()},
         returned=[apply_moves(host, "host", moves) for host in run.returned],
     )
 

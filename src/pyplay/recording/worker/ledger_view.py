@@ -14,6 +14,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.machines import bindings_of
+from pyplay.ledger.model import IDENTITY
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.selection import Entries
 from pyplay.ledger.user_directories import left_homes, user_directories
@@ -143,10 +144,12 @@ class LedgerView:
         )
 
     def hidden_paths(self, machine: str) -> set[str]:
-        """Return the observed files of `machine` whose names hold a secret. The caller adds those of this run."""
+        """Return the files of `machine` whose names hold a secret. The caller adds those of this run."""
         if machine not in self._hidden_paths:
             files = ObservedFiles(self.ledger, machine).files.values()
-            self._hidden_paths[machine] = {file.path for file in files if file.is_hidden}
+            entries = self.ledger.entries_without_members(machine).values()
+            managed = {entry.key.id.file for entry in entries if IDENTITY in entry.secret}
+            self._hidden_paths[machine] = managed | {file.path for file in files if file.is_hidden}
         return self._hidden_paths[machine]
 
     def planned_binding(self, machine: str) -> str:

@@ -80,11 +80,15 @@ class Revisions(ApplyFeature):
             returned = sorted(share.unaffected | affected.difference(incomplete, apply.plan.unreached))
             self._tell_status(share.target)
         # A host that was down all along says nothing about the revision.
-        succeeded = bool(apply.succeeded) and all(hosts[host].status is HostStatus.UNREACHABLE for host in incomplete)
+        unreachable = {host for host in incomplete & hosts.keys() if hosts[host].status is HostStatus.UNREACHABLE}
+        succeeded = bool(apply.succeeded) and incomplete == unreachable
+        failures = dict.fromkeys(sorted(incomplete & apply.failures.hosts), "failed")
+        failures |= dict.fromkeys(sorted(unreachable), "unreachable")
         amend(
             self.recording.ledger,
             self.recording.run,
             incomplete=sorted(incomplete) or None,
+            failures=failures or None,
             succeeded=succeeded,
             returned=returned,
             has_remainder=(isinstance(apply.source, Reverts) and bool(apply.source.remaining)) or None,

@@ -179,10 +179,13 @@ class TaskWatch:
 
     def added_to(self, result: TaskResult, ledger_view: LedgerView | None) -> TaskResult:
         """Return the task's `result` with what has been seen."""
+        attachments: Attachments = result.attachments or Attachments()
+        if ledger_view is not None and attachments.notes:  # a later command may change a file that the task manages
+            for key in (each.key for each in attachments.notes.reports if IDENTITY in each.resource.secret):
+                ledger_view.hidden_paths(key.scope).add(key.id.file)
         if not (self._seen or self._limits):
             return result
         is_secret = self._uses_secret or result.private
-        attachments: Attachments = result.attachments or Attachments()
         attachments = attachments._replace(unattributed=tuple(self._unattributed), watch_limits=tuple(self._limits))
         if ledger_view is not None:
             reports = [
