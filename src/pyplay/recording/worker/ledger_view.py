@@ -14,6 +14,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.machines import bindings_of
+from pyplay.ledger.model import IDENTITY
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.selection import Entries
 from pyplay.ledger.user_directories import left_homes, user_directories
@@ -77,6 +78,7 @@ class LedgerView:
         self.signs_steps = (
             False  # in a plan, whether steps need their signatures (see `planning.worker.predict.signatures`)
         )
+        self.notes_variable_reads = False  # in a plan with `--skip-unchanged`
         self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `load_work`)
         self.holding: Holding | None = None  # in a rollback
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
@@ -151,10 +153,12 @@ class LedgerView:
         )
 
     def hidden_paths(self, machine: str) -> set[str]:
-        """Return the observed files of `machine` whose names hold a secret. The caller adds those of this run."""
+        """Return the files of `machine` whose names hold a secret. The caller adds those of this run."""
         if machine not in self._hidden_paths:
             files = ObservedFiles(self.ledger, machine).files.values()
-            self._hidden_paths[machine] = {file.path for file in files if file.is_hidden}
+            entries = self.ledger.entries_without_members(machine).values()
+            managed = {entry.key.id.file for entry in entries if IDENTITY in entry.secret}
+            self._hidden_paths[machine] = managed | {file.path for file in files if file.is_hidden}
         return self._hidden_paths[machine]
 
     def planned_binding(self, machine: str) -> str:
