@@ -286,7 +286,7 @@ def import_existing(
     from pyplay.recording.edit.importing import record_existing  # noqa: PLC0415
 
     with EarlyLocks("ledger import") as early:
-        proposal, project, _ = propose(request, replace(caller, zygote=None), early)
+        proposal, project, _ = propose(replace(request, skip_unchanged=False), replace(caller, zygote=None), early)
         return proposal.plan, record_existing(project, proposal.plan, early.locks, patterns=patterns, own=own)
 
 
@@ -316,7 +316,7 @@ def propose(
         with console.reporting():
             made = _make(project, console, early_locks, destroy=destroy, rollback=rollback)
             document = create_plan.describe(project, made, shows_private=project.shows_private_text)
-            snapshot = capture.take_snapshot(reads, project, made)
+            snapshot = capture.take_snapshot(reads, project, made.in_full)
     return Proposal(plan=made, document=document, options=request.options(), snapshot=snapshot), project, console
 
 

@@ -14,6 +14,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.machines import bindings_of
+from pyplay.ledger.model import IDENTITY
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.selection import Entries
 from pyplay.ledger.user_directories import left_homes, user_directories
@@ -37,6 +38,7 @@ if TYPE_CHECKING:
     from pyplay.plan.model.steps import Step
     from pyplay.recording.worker.holding import Holding
     from pyplay.recording.worker.intent_writer import GroupCommit
+    from pyplay.recording.worker.last_calls import LastCalls
     from pyplay.recording.worker.protection import Protections
     from pyplay.recording.worker.recorded_answers import RecordedAnswers
     from pyplay.recording.worker.recorded_ids import RecordedIds
@@ -76,6 +78,7 @@ class LedgerView:
         self.signs_steps = (
             False  # in a plan, whether steps need their signatures (see `planning.worker.predict.signatures`)
         )
+        self.notes_variable_reads = False  # in a plan with `--skip-unchanged`
         self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `load_work`)
         self.holding: Holding | None = None  # in a rollback
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
@@ -111,6 +114,13 @@ class LedgerView:
 
         return recorded_answers.RecordedAnswers(self.ledger, self.stack)
 
+    @cached_property
+    def last_calls(self) -> LastCalls:
+        """The calls that a plan expects its tasks to make."""
+        from pyplay.recording.worker import last_calls  # noqa: PLC0415  # only a plan needs it
+
+        return last_calls.LastCalls(self)
+
     def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
         """For `--no-refresh`, return the resources that a task has last applied with `args`, if still valid."""
         return self._recorded_answers.resources_of(machine, claimant, args)
@@ -143,10 +153,12 @@ class LedgerView:
         )
 
     def hidden_paths(self, machine: str) -> set[str]:
-        """Return the observed files of `machine` whose names hold a secret. The caller adds those of this run."""
+        """Return the files of `machine` whose names hold a secret. The caller adds those of this run."""
         if machine not in self._hidden_paths:
             files = ObservedFiles(self.ledger, machine).files.values()
-            self._hidden_paths[machine] = {file.path for file in files if file.is_hidden}
+            entries = self.ledger.entries_without_members(machine).values()
+            managed = {entry.key.id.file for entry in entries if IDENTITY in entry.secret}
+            self._hidden_paths[machine] = managed | {file.path for file in files if file.is_hidden}
         return self._hidden_paths[machine]
 
     def planned_binding(self, machine: str) -> str:

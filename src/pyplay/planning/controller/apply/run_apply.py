@@ -28,6 +28,7 @@ from pyplay.planning.worker.apply.apply_mode import ApplyMode
 from pyplay.recording.controller.pending_work import loads_among
 from pyplay.recording.worker.task_reads import ReadLoggingMode
 from pyplay.removal.api import FAILED, Reverts
+from pyplay.scheduler.bystanders import WithoutHosts
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -80,7 +81,8 @@ def apply_plan(
     _announce_to_history(console, plan, options)
     observer = ApplyObserver(plan, project, options)
     with record_apply(project, plan, locks, inputs=inputs, fingerprint=fingerprint) as recording:
-        note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
+        ledger = recording.ledger if recording and project.options.diff else None
+        note_secret_files(plan.in_full, project.secret_files, ledger)
         apply = ApplyProgress(project, console, playbooks, observer, guard=guard, recording=recording, source=source)
         attached = _attach_features(apply, recording) if recording else []
         _run_tasks(apply, options, recording, attached)
@@ -126,6 +128,7 @@ def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[Ap
     recorder.before_closing = apply.pending.save
     recorder.ledger_view.loads = loads_among(apply.plan.pending_work)
     recorder.is_partial = apply.is_partial
+    recorder.seen.update(dict.fromkeys(apply.plan.skipped_hosts, 0))
     # If a loop stops early, the recorder must know which items have not started, since they may have intents.
     recorder.items_from = partial(_items_from, apply.project, Approvals(apply.plan))
     for feature in attached:
@@ -146,6 +149,8 @@ def _run_tasks(
     observer: Observer = apply
     for feature in attached:
         observer = feature.observing(observer)
+    if not (apply.working or options.is_saved):  # no host needs the variables of the skipped ones
+        observer = WithoutHosts(observer, set(apply.plan.skipped_hosts))
     try:
         apply.code = _run_playbooks(apply, options, recording, observer)
         if apply.code != INTERRUPTED and not apply.guard.check(apply.before_disconnecting):

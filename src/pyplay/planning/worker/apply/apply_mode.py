@@ -19,7 +19,10 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.plan.model.approvals import Approvals
 from pyplay.planning.worker.apply.applied_task import AppliedTask
 from pyplay.planning.worker.apply.comparing import ComparisonRun, ComparisonTerms
+from pyplay.planning.worker.apply.rechecks import PlannedCalls
+from pyplay.planning.worker.apply.skipped_task import skipped_task
 from pyplay.planning.worker.apply.stopped_hosts import LostReads
+from pyplay.planning.worker.apply.task_checks import compared_plan
 from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.worker.apply.unplanned import PlanExemption, read_in_apply
 from pyplay.planning.worker.observe.overlaps import Overlaps
@@ -27,6 +30,7 @@ from pyplay.planning.worker.observe.task_watch import TaskWatch
 from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.contract.comparison import ComparisonRound
 from pyplay.tasks.contract.uncertainty import UncheckedRound
+from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
@@ -58,17 +62,26 @@ class ApplyMode(RunMode):
         self._options = options
         self._tasks = list(tasks)
         self.ledger_view = ledger_view
+        self.early_answers = self._early_answers = EarlyAnswers()
         # The rounds that `begin` keeps for `task_run`, by host and task id.
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
         self._open_ended_rounds: dict[tuple[str, int], UncheckedRound] = {}
 
     @cached_property
     def _approvals(self) -> Approvals:
-        return Approvals(self._plan)
+        return Approvals(self._plan.in_full)
 
     @cached_property
     def _removals(self) -> RemovalCheck | None:
         return RemovalCheck(self._approvals) if self._options.strict else None
+
+    @cached_property
+    def _planned_calls(self) -> PlannedCalls | None:
+        return None if self._options.no_refresh else PlannedCalls(self._approvals)
+
+    @cached_property
+    def _unset(self) -> Mapping[str, frozenset[str]]:
+        return {name: host.skipped.lost for name, host in self._plan.hosts.items() if host.skipped}
 
     @cached_property
     def _overlaps(self) -> Overlaps:
@@ -76,6 +89,7 @@ class ApplyMode(RunMode):
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of `call`, which is a lookup, filter or test."""
+        self._early_answers.note_read(call)
         return read_in_apply(
             call, compute, self._baselines, strict=self._options.strict, task_log=self._options.task_log
         )
@@ -93,7 +107,7 @@ class ApplyMode(RunMode):
     def _comparison_terms(self) -> ComparisonTerms:
         options = self._options
         return ComparisonTerms(
-            plan=self._plan,
+            plan=compared_plan(self._plan, options),
             approvals=self._approvals,
             tasks={task.address: task for task in self._tasks},
             planned_at=options.planned_at,
@@ -115,6 +129,8 @@ class ApplyMode(RunMode):
         """Return a run of `task` on `host` that is checked against the plan."""
         if (comparison := self._comparisons.pop((host, task.id), None)) is not None:
             return ComparisonRun(TaskRun(context, task, host), comparison, self._comparison_terms)
+        if host in self._plan.hosts and self._plan.hosts[host].skips(task.address):
+            return skipped_task(context, task, host, self._approvals)
         if self.ledger_view and self.ledger_view.holding:
             task = self.ledger_view.holding.task_for(context, task, host, contacts_host=contacts_host(task))
         exemption = self._exemption_of(task, host)
@@ -141,7 +157,8 @@ class ApplyMode(RunMode):
             exemption=exemption,
             action_run=action_run,
             removals=self._removals,
-            lost_reads=LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ()),
+            planned_calls=self._planned_calls,
+            lost_reads=LostReads(run.host, (work and work.lost) or {}, work.departed if work else (), self._unset),
             watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
             upcoming=work and work.upcoming,
         )

@@ -23,7 +23,8 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.plan.model.approvals import Approvals
-    from pyplay.plan.model.steps import Step
+    from pyplay.plan.model.steps import Plan, Step
+    from pyplay.planning.worker.apply.rechecks import PlannedCalls
     from pyplay.planning.worker.apply.rereads import Reread
     from pyplay.planning.worker.apply.stopped_hosts import LostReads
     from pyplay.planning.worker.apply.unlisted_removals import RemovalCheck
@@ -59,6 +60,11 @@ class ApplyOptions:
     task_log: str = ""
 
 
+def compared_plan(plan: Plan, options: ApplyOptions) -> Plan:
+    """Return what hosts are compared with first. A skipped host may have changed since the plan was saved."""
+    return plan.in_full if options.is_saved else plan
+
+
 CAUSED_BY_PLAYBOOK = "the playbook itself caused this difference, but --strict allows only planned changes"
 
 
@@ -88,6 +94,7 @@ class TaskChecks:
         tracker: Finds the changed reads on which the task depends. None as long as no read has changed.
         rereads: By loop position, the results that differ from the plan. The items add them.
         removals: Under `strict`, stops the removals that the plan has not listed.
+        planned_calls: The calls that may be rechecked together. None under `no_refresh`.
         lost_reads: Notices if the task reads a variable that a stopped host lacks.
         watch: Finds the files that change while the task runs.
     """
@@ -99,6 +106,7 @@ class TaskChecks:
     tracker: ReadTracker | None
     rereads: dict[int, Reread]
     removals: RemovalCheck | None
+    planned_calls: PlannedCalls | None
     lost_reads: LostReads
     watch: TaskWatch
 

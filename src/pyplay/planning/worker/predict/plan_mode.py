@@ -38,11 +38,13 @@ from pyplay.planning.worker.predict.predicted_results import PREDICTED_RESULT_KE
 from pyplay.planning.worker.predict.present_values import with_loop_variables
 from pyplay.planning.worker.predict.probed_item import ItemProbe
 from pyplay.planning.worker.predict.variable_files import VariableFiles
+from pyplay.planning.worker.predict.variable_reads import WatchedTask
 from pyplay.recording.worker.attachments import Attachments, steps_of
 from pyplay.recording.worker.item_recorder import contacts_host
 from pyplay.recording.worker.task_recorder import TaskRecorder
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
+from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 
@@ -84,6 +86,7 @@ class PlanMode(RunMode):
         self._earlier_results = earlier_results
         self.ledger_view = ledger_view
         self._only_shown = only_shown
+        self.early_answers = self._early_answers = EarlyAnswers()
         self._routes: dict[str, object] = {}  # by host: the last connection and become options that worked
         self._rounds: dict[str, PlanRound] = {}  # by host: its latest round
 
@@ -93,6 +96,7 @@ class PlanMode(RunMode):
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of a lookup, filter or test. Raises UnknownUseError if only the apply can know it."""
+        self._early_answers.note_read(call)
         return planned_result(call, compute, self._journal)
 
     def begin(self, work: Round) -> None:
@@ -119,7 +123,9 @@ class PlanMode(RunMode):
             setup = _ItemSetup(self._journal, routes={}, only_shown=False, action_run=plan_action)
         else:
             setup = _ItemSetup(self._journal, self._routes, self._only_shown, action_run=None)
-        return _PlannedTask(TaskRun(context, task, host, gate), ledger_view, self._rounds[host], setup)
+        run = TaskRun(context, task, host, gate)
+        planned = partial(_PlannedTask, ledger_view=ledger_view, work=self._rounds[host], setup=setup)
+        return WatchedTask(run, planned) if ledger_view and ledger_view.notes_variable_reads else planned(run)
 
 
 class _ItemSetup(NamedTuple):
