@@ -156,7 +156,7 @@ def plans(field: Field) -> Iterator[Workload]:
         "diff": ("--check --diff", ["--check", "--diff", *words], answered(10)),
         "plan": ("plan", ["plan", *words], says("10 hosts")),
         "save": ("plan -o FILE", ["plan", "-o", saved, *words], says("Saved")),
-        "apply": ("apply FILE", ["apply", saved], answered(10)),
+        "apply": ("apply FILE", ["apply", saved], says("Applied: ")),
     }
     for name, (title, arguments, check) in steps.items():
         calls = {"pyplay": by.with_ledger(field.directory / "w1.db", *arguments)}

@@ -53,8 +53,8 @@ class Project:
             "diff": (["--check", "--diff", *where, w1], answered(count)),
             "plan": (["plan", *where, w1], says(f"{count * times * 30} unchanged")),
             "save": (["plan", "-o", saved, *where, w1], says("Saved")),
-            "apply": (["apply", saved], answered(count)),
-            "deploy": (["apply", "--auto-approve", *where, w1], answered(count)),
+            "apply": (["apply", saved], says("Applied: ")),
+            "deploy": (["apply", "--auto-approve", *where, w1], says("Applied: ")),
             "drift": (["drift", *where], says(f"{count} host")),
         }
 

@@ -5,9 +5,14 @@ from __future__ import annotations
 import re
 import shutil
 
-RECAP = re.compile(r"^\S+ +: ok=.*", re.MULTILINE)
+RECAP = re.compile(r"^(\S.*?) +: (ok=.*)", re.MULTILINE)
 FAILED_TASK = re.compile(r"^TASK \[([\d.]+)\].*\nfatal:", re.MULTILINE)
 APPLY = ("apply", "--auto-approve")
+
+
+def recap_of(output):
+    """Return the counts of each host. An apply puts equal hosts on one line."""
+    return {host: counts for hosts, counts in RECAP.findall(output) for host in hosts.split(", ")}
 
 
 def content(path):
@@ -34,7 +39,7 @@ def outcome(pyplay, made, *command):
     shutil.rmtree(pyplay.root)
     pyplay.write(made.texts())
     done = pyplay(*command, *arguments(made))
-    return (done.code, RECAP.findall(done.out), files_left(pyplay.root)), done.out + done.err
+    return (done.code, recap_of(done.out), files_left(pyplay.root)), done.out + done.err
 
 
 def working_project(pyplay, draw, seed):

@@ -44,3 +44,15 @@ def test_unchanged_tasks_are_only_counted_and_logged(pyplay, options, environ, e
     assert (done.code, banners(done.out)) == (0, expected)
     assert all(text in done.out for text in ("hello", "ok=5", "skipped=1"))
     assert banners((pyplay.root / "log").read_text()) == EVERYTHING
+
+
+def test_the_recap_joins_equal_hosts_but_not_those_that_fail(pyplay):
+    task = {"command": "test {{ inventory_hostname[0] }} = a"}
+    pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}])})
+
+    def recap_names(*words):
+        done = pyplay("apply", "-i", "a1,a2,b1,b2", "-c", "local", "site.yml", "--auto-approve", *words)
+        return [line.partition(" : ok=")[0].strip() for line in done.out.splitlines() if " : ok=" in line]
+
+    assert recap_names() == ["a1, a2", "b1", "b2"]
+    assert recap_names("-v") == ["a1", "a2", "b1", "b2"]

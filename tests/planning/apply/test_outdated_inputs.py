@@ -8,7 +8,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 from pretended_hosts import pretend_hosts
-from random_projects.applies import APPLY, RECAP
+from random_projects.applies import APPLY, recap_of
 from random_projects.changed_inputs import KINDS, changing_project
 from seeds import seeds
 from waiting import wait_until
@@ -61,7 +61,7 @@ def test_a_task_reads_the_input_that_an_earlier_one_has_changed(pyplay, server, 
         pretend_hosts(pyplay, 2)
         pyplay.write(changing_project(kind, seed))
         output = succeed(pyplay, *command, "site.yml", "-i", "hosts", "-i", "inventory", "-e", f"server={server}")
-        return {path.name: path.read_text() for path in (pyplay.root / "out").iterdir()}, RECAP.findall(output)
+        return {path.name: path.read_text() for path in (pyplay.root / "out").iterdir()}, recap_of(output)
 
     ran = outcome()
     assert ran[0]["web2"] == "new"

@@ -4,7 +4,7 @@ import re
 import shutil
 
 import pytest
-from random_projects.applies import APPLY, RECAP, drop_failing_tasks, files_left, outcome, working_project
+from random_projects.applies import APPLY, drop_failing_tasks, files_left, outcome, recap_of, working_project
 from random_projects.controller_reads import reading_project
 from random_projects.converged_hosts import converged_site
 from random_projects.dependent_hosts import WEB, site
@@ -59,7 +59,7 @@ def test_an_apply_that_reads_ahead_ends_as_a_run(pyplay, tmp_path_factory, seed)
         shutil.rmtree(pyplay.root)
         shutil.copytree(converged, pyplay.root)
         done = pyplay(*command, *hosts.inventory, "site.yml", "-e", "disturbs=yes", **environ)
-        return (done.code, RECAP.findall(done.out), files_left(pyplay.root)), done.out + done.err
+        return (done.code, recap_of(done.out), files_left(pyplay.root)), done.out + done.err
 
     with tapped_hosts(tmp_path_factory.mktemp("hosts"), 2) as hosts:
         pyplay.write(converged_site(seed))

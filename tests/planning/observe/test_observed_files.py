@@ -433,7 +433,7 @@ def test_a_rollback_judges_the_action_of_a_described_module_by_its_files(pyplay,
         run(pyplay, *APPLY)
     said = run(pyplay, "rollback", "--auto-approve", code=code)
     assert (etc / "a").read_text() == "low"
-    assert (f"what the task 'Rule' changed in {etc}/b." in said) == (name == "b")
+    assert (f"what the task 'Rule' changed in {etc}/b, because" in said) == (name == "b")
 
 
 def test_such_a_file_is_kept_if_it_was_edited(pyplay, etc):
