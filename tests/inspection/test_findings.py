@@ -70,6 +70,8 @@ PACKAGED = {"packaged": {"/etc/x"}, "owned": {"/etc/x"}}
         (change("/etc/x", file("a"), None), {}, False),
         (change("/etc/x", link("/usr/there"), None), {}, False),
         (change("/etc/passwd", file("a"), file("b")), {}, False),
+        (change("/etc/sudoers.d/z", None, file("a")), {}, False),
+        (change("/etc/cron.d/z", None, file("a")), {}, False),
         (change("user:eve", None, item(origin="system")), {}, False),
         (change("package:lib", None, item()), {}, False),
     ],

@@ -63,12 +63,12 @@ def stored_form(record):
 
 
 def test_every_field_is_stored():
-    assert all(RECORD)
-    assert stored_form(HostRecord.of(Document(HOST, record_name("site.yml", "web1"), RECORD.body))) == stored_form(
-        RECORD
-    )
+    record = RECORD._replace(reversals=("digest",))  # the old documents have none
+    assert all(record)
+    document = Document(HOST, record_name("site.yml", "web1"), record.body)
+    assert stored_form(HostRecord.of(document)) == stored_form(record)
     for name, default in HostRecord._field_defaults.items():
-        assert RECORD._replace(**{name: default}).body != RECORD.body, name
+        assert record._replace(**{name: default}).body != record.body, name
 
 
 def test_old_documents_are_read_as_one_record_without_a_write(ledger):

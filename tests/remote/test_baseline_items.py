@@ -91,6 +91,7 @@ def test_only_several_calls_of_ansible_core_are_a_run():
         return {"__REALTIME_TIMESTAMP": str(second * 10**6), "_CMDLINE": command, "MESSAGE": message}
 
     own = [call(second, "/usr/bin/python3 -I -S -c x") for second in (200, 201)]
+    own += [call(second, None) for second in (202, 203)]
     assert runs_of([call(1), call(30), *own, call(300)]) == [{"began": 1, "ended": 32, "names": ["u1", "u30"]}]
 
 

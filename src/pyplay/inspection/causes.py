@@ -14,6 +14,8 @@ from pyplay.inspection.findings import subject_of
 from pyplay.inspection.run_times import Visit
 from pyplay.ledger.baselines import ACCOUNT_FILES, source_of
 from pyplay.ledger.documents import RUN
+from pyplay.ledger.resources.model import ResourceId
+from pyplay.plan.render.access_lines import controls_access
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
@@ -148,6 +150,8 @@ class PackageCauses:
     def _is_generated(self, change: Change, run: PackageRun) -> bool:
         """Whether a package's script has made `change` during `run`."""
         if change.time < run.scripts_began or change.name in self._evidence.owned or change.name in ACCOUNT_FILES:
+            return False
+        if controls_access(ResourceId("path", change.name)):  # a time is too little evidence for these
             return False
         if change.new is None:  # it has only the time of its directory, which says little
             return change.old_target in self._evidence.missing

@@ -38,7 +38,10 @@ _REPLACED = (
 )
 _REBUILT = "the host was rebuilt, and this stack has not been applied since"
 _NO_BASELINE = "unmanaged changes are not checked until an apply or `pyplay drift --accept` records a baseline"
-_NO_ITEMS = "accounts, keys and packages are not all compared until an apply or `pyplay drift --accept` records them"
+_NO_ITEMS = (
+    "accounts, keys and packages are not all compared until `pyplay drift --accept` records them; "
+    "an apply does so too, unless an account was edited by hand"
+)
 _MASKED_IN_FULL = ("from_packages", "upgrades", "watched", "unwatched", "warnings", "runs", "accepted")
 _COPIED_TREE = "rsync copied these files from another machine; run `pyplay plan` to check them"
 

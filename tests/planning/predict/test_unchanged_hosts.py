@@ -116,7 +116,7 @@ def test_other_inputs_make_the_hosts_run_once(site, tasks):
     assert site.skip() == []
 
 
-@pytest.mark.parametrize("command", [("apply", "--auto-approve"), ()], ids=["apply", "regular run"])
+@pytest.mark.parametrize("command", [("apply", "--auto-approve"), ("--limit", "web2")], ids=["apply", "regular run"])
 def test_a_host_whose_last_run_failed_is_not_skipped(site, command):
     site.converge(web(post_tasks=[{"command": "test ! -e {{ playbook_dir }}/{{ inventory_hostname }}.sick"}]))
     (site.root / "web2.sick").touch()
@@ -124,6 +124,23 @@ def test_a_host_whose_last_run_failed_is_not_skipped(site, command):
     (site.root / "web2.sick").unlink()
     assert site.skip() == ["Drain web2"]
     assert site.skip() == []
+
+
+def test_a_regular_run_makes_the_next_apply_run(site):
+    site.converge(web(logged("Set-{{ size | default(1) }}")))
+    assert site.pyplay("site.yml", "-e", "size=2", "--limit", "web2").code == 0
+    assert site.skip() == ["Drain web2", "Set-1 web2"]
+    assert site.skip() == []
+
+
+def test_a_repair_that_a_command_decides_is_not_skipped(site):
+    check = {"shell": f"sh {OWN}.check", "register": "flag", "changed_when": False, "failed_when": False}
+    site.pyplay.write({f"web{number}.conf.check": "exit 0" for number in (1, 2, 3)})
+    site.converge(web(check, logged("Repair", when="flag.rc != 0")))
+    site.apply("site.yml")
+    (site.root / "web2.conf.check").unlink()
+    assert "Repair web2" in site.skip()
+    assert "only the apply can tell whether 'Repair' has work" in site.last.out
 
 
 def test_a_host_with_something_to_prune_runs(site):

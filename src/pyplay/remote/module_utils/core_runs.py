@@ -34,7 +34,8 @@ def runs_of(entries: "Iterable[dict[str, Any]]") -> "list[dict[str, Any]]":
     """Return when each run `began` and `ended`, and the `names` in its calls. A single call is an ad hoc command."""
     runs: "list[list[tuple[float, str]]]" = []
     for entry in entries:
-        if _OWN_INTERPRETER not in str(entry.get("_CMDLINE")):
+        # The journal lacks the command of a process that has ended quickly. That may be one of ours.
+        if entry.get("_CMDLINE") and _OWN_INTERPRETER not in str(entry["_CMDLINE"]):
             time = int(entry["__REALTIME_TIMESTAMP"]) / 1e6
             if not runs or time > runs[-1][-1][0] + _GAP:
                 runs.append([])

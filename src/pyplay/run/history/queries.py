@@ -21,7 +21,7 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
 from pyplay.report.shown import one_line
 from pyplay.run.history.database import reading
-from pyplay.run.history.findings import FAILURE, HANDLER, START, SUCCESS, Finding
+from pyplay.run.history.findings import FAILURE, HANDLER, RUN, START, SUCCESS, Finding
 from pyplay.run.history.identity import HostIdentity
 from pyplay.run.history.outputs import Outputs
 from pyplay.run.history.schema import COUNTS, IS_LISTED
@@ -368,15 +368,15 @@ def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:
         return None
 
 
-def newest_failures(playbooks: Collection[tuple[str, str]], own_run: str) -> dict[str, str]:
-    """Return for each host the newest other run of `playbooks` that has failed there, or has not reported its end."""
+def newest_regular_or_failed(playbooks: Collection[tuple[str, str]], own_run: str) -> dict[str, str]:
+    """Return for each host the newest other run of `playbooks` that was no apply, has failed, or has not ended."""
     query = (
-        "SELECT host, project, path, id FROM latest JOIN playbooks USING (playbook) "
-        "WHERE aspect IN (?, ?) AND id != ? ORDER BY id"
+        "SELECT host, project, path, id FROM latest JOIN playbooks USING (playbook) WHERE (aspect IN (?, ?) "
+        "OR aspect = ? AND id NOT IN (SELECT id FROM runs WHERE kind = 'apply')) AND id != ? ORDER BY id"
     )
     try:
         with reading(state_directory(os.environ)) as database:
-            rows = database.execute(query, (FAILURE, START, own_run))
+            rows = database.execute(query, (FAILURE, START, RUN, own_run))
             return {host: run for host, project, path, run in rows if (project, path) in playbooks}
     except AuthorError:
         return {}

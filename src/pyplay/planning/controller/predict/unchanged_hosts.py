@@ -23,7 +23,7 @@ from pyplay.recording.controller.sources import sources_digest
 from pyplay.recording.worker.known_claims import KnownClaims
 from pyplay.recording.worker.round_reads import RoundReads
 from pyplay.recording.worker.seen_machines import SeenMachines
-from pyplay.run.history.queries import newest_failures
+from pyplay.run.history.queries import newest_regular_or_failed
 from pyplay.run.stack_names import playbook_name
 
 if TYPE_CHECKING:
@@ -46,6 +46,7 @@ def without_unchanged(
     planned = {name for name, _ in planned_hosts(plan)}
     idle = planned.difference(basis.void, plan.unreached, _hosts_with_work(plan))
     reasons = dict.fromkeys(idle - _applied_hosts(project, ledger, basis.stack), "the last run was no successful apply")
+    reasons |= _undecided_tasks(plan, idle - reasons.keys())
     reasons |= _unrecorded_tasks(ledger, plan, basis, sorted(idle - reasons.keys()))
     unchanged = idle - reasons.keys()
     reasons |= _needed_hosts(planned - unchanged, unchanged, dependencies)
@@ -58,19 +59,19 @@ def without_unchanged(
 
 
 def _applied_hosts(project: Project, ledger: Ledger, stack: str) -> set[str]:
-    """Return the hosts whose last apply has succeeded, and which no later run has reverted or left unfinished."""
+    """Return the hosts whose last apply has succeeded, and is the last run of the stack there."""
     completed: dict[str, str] = {}  # by host, the name of that apply
     for run in runs_by_stack(ledger).get(stack, ()):
-        if run.operation == "apply":
-            # A rollback holds some tasks back, and an apply of a playset does not record its outcome.
-            is_evidence = run.ended and (run.succeeded or run.incomplete) and not run.rolls_back_to
-            completed |= dict.fromkeys(run.seen, run.name if is_evidence else "")
+        # A rollback holds some tasks back, and an apply of a playset does not record its outcome.
+        is_evidence = run.operation == "apply" and run.ended and (run.succeeded or run.incomplete)
+        completed |= dict.fromkeys(run.seen, run.name if is_evidence and not run.rolls_back_to else "")
         for hosts in (run.incomplete, *run.unfinished.values()):
             completed |= dict.fromkeys(hosts, "")
     reverting = (run.name for run in read_runs(ledger) if run.stack == stack and run.operation in ("undo", "destroy"))
     last_revert = max(reverting, default="")
-    failures = newest_failures([playbook_name(project, path) for path in project.request.playbooks], project.run_id)
-    return {host for host, run in completed.items() if run > max(last_revert, failures.get(host, ""))}
+    playbooks = [playbook_name(project, path) for path in project.request.playbooks]
+    others = newest_regular_or_failed(playbooks, project.run_id)
+    return {host for host, run in completed.items() if run > max(last_revert, others.get(host, ""))}
 
 
 def _hosts_with_work(plan: Plan) -> Iterator[str]:
@@ -89,6 +90,16 @@ def _is_work(step: Step) -> bool:
     if step.replacement or step.open_ended or step.on_device:
         return True
     return step.is_new and not step.is_expected_idle
+
+
+def _undecided_tasks(plan: Plan, hosts: Iterable[str]) -> dict[str, str]:
+    """Return the `hosts` on which only the apply can tell whether some task has work, with the reason."""
+    return {
+        host: f"only the apply can tell whether '{step.name}' has work"
+        for host in hosts
+        for step in reversed(plan.hosts[host].steps)
+        if step.verdict is Verdict.UNDECIDED and step.counts_as_work and step.outlook.expected is None
+    }
 
 
 def _unrecorded_tasks(ledger: Ledger, plan: Plan, basis: Basis, hosts: list[str]) -> dict[str, str]:
