@@ -84,7 +84,7 @@ def test_a_wrong_guess_leaves_no_trace(pyplay, hosts, command):
     )
 
     plan = command("plan", "--json")
-    assert hosts.take_calls() == (3, 6, 0)
+    assert hosts.take_calls() == (3 + 2, 6, 0)  # two calls look for drift that the skipped task leaves in place
     assert plan_of(plan) == plan_of(command("plan", "--json", **IN_TURN))
     assert sorted(path.suffix for path in pyplay.root.glob("e1.*")) == [
         ".drifted",
@@ -139,15 +139,19 @@ def test_a_host_is_read_again_after_a_wait(pyplay, hosts, command, wait):
 
 def test_a_rollback_reads_ahead(pyplay, hosts, command):
     unchanged = [*map(file, "abcdefghijkl")]
-    write_site(pyplay, [*unchanged, file("release")])
-    command("apply")
-    write_site(pyplay, [*unchanged, {"name": "Write release", "copy": {"dest": f"{TOP}.release", "content": "bad"}}])
-    command("apply")
-    hosts.take_calls()
-    done = pyplay("rollback", "--auto-approve")
-    assert (done.code, (pyplay.root / "e1.release").read_text()) == (0, "text"), done.out + done.err
-    calls = hosts.take_calls()
-    assert calls.early_rechecks == len(unchanged) > calls.in_turn
+
+    def release_and_roll_back(good, **environ):
+        for content in (good, "bad"):
+            write_site(pyplay, [*unchanged, {"copy": {"dest": f"{TOP}.release", "content": content}}])
+            command("apply", **environ)  # a rollback has the environment of its revision
+        hosts.take_calls()
+        done = pyplay("rollback", "--auto-approve", **environ)
+        assert (done.code, (pyplay.root / "e1.release").read_text()) == (0, good), done.out + done.err
+        return hosts.take_calls()
+
+    early, in_turn = release_and_roll_back("one"), release_and_roll_back("two", **IN_TURN)
+    # In turn, each task is planned, probed and run. The plan's first answer says which machine this is.
+    assert early == (in_turn.in_turn - 3 * len(unchanged) + 1, len(unchanged), len(unchanged))
 
 
 def test_recorded_arguments_do_not_go_to_another_machine(pyplay, hosts, command):

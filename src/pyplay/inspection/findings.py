@@ -1,4 +1,4 @@
-"""Group the changes of a machine into *findings*: one for each file, account, key, package or hold.
+"""Group the changes of a machine into findings: one for each file, account, key, package or hold.
 
 What a task declares is no finding, and what follows from a resource's drift belongs to that resource.
 """

@@ -4,7 +4,7 @@ It is a `Manifest`, with names, metadata and keyed digests, but no content. A di
 an *unmanaged change*. It is stored in two encrypted documents, so that an apply which changes nothing loads only the
 small `Header`. One that was encrypted with another key, or taken from a replaced machine, counts as missing.
 
-Besides files, it has *items*. Their names do not start with a slash:
+Besides files, it has items. Their names do not start with a slash:
 
     user:NAME, user:NAME:ATTRIBUTE    a user, and each field of its line in /etc/passwd
     shadow:NAME:ATTRIBUTE             its password and expiry

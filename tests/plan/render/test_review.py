@@ -266,6 +266,7 @@ def drift_page(hosts, count, name="/etc/é"):
         attributes = [{"name": "mode", "applied": "0600", "found": "0644"}]
         tasks = [f"T{host}"]  # so that no two hosts share an entry
         changed = {"scope": host, "kind": "path", "tasks": tasks, "for_hosts": [], "attributes": attributes}
+        changed["stacks"] = ["site.yml"]
         drifted = [{**changed, "id": f"{name}{host}{number}", "drift": "changed"} for number in range(count)]
         gone = {**changed, "id": "/last", "drift": "gone", "attributes": []}
         return {"status": "probed", "drifted": [*drifted, gone], "not_probed": []}

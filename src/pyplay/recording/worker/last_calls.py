@@ -20,8 +20,10 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
     from pyplay.recording.worker.claiming import Claimant
-    from pyplay.recording.worker.ledger_view import LedgerView
+    from pyplay.recording.worker.round_reads import RoundReads
+    from pyplay.recording.worker.seen_machines import SeenMachines
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.parts import RemoteCall
 
@@ -47,10 +49,13 @@ class _PlayCalls(NamedTuple):
 
 
 class LastCalls:
-    """The recorded calls of the tasks of the stack of `view`."""
+    """The recorded calls of the tasks of `stack`."""
 
-    def __init__(self, view: LedgerView) -> None:
-        self._view = view
+    def __init__(self, ledger: Ledger, reads: RoundReads, stack: str, machines: SeenMachines) -> None:
+        self._ledger = ledger
+        self._reads = reads
+        self._stack = stack
+        self._machines = machines
         self._recorded: dict[str, list[_RecordedCall]] = {}  # by host
         self._in_latest_play: dict[str, _PlayCalls] = {}  # by host
         self._arguments: dict[str, ModuleOptions | None] = {}  # by digest; hosts share most of them
@@ -58,7 +63,7 @@ class LastCalls:
     async def reading_ahead(self, item: ItemRun, claimant: Claimant, call: RemoteCall) -> RemoteCall:
         """Return the probe `call` of `item`. If that is recorded, it now sends the next recorded calls, too."""
         # Arguments may be secret, so they go only to the machine that has had them before. It must have answered once.
-        binding = self._view.machines.binding_of(claimant.machine)
+        binding = self._machines.binding_of(claimant.machine)
         if not (binding and call.remote.request.check_mode and await may_read_ahead(item, call)):
             return call
         expected = self._calls_in(claimant.machine, item.play.address, binding)
@@ -83,8 +88,8 @@ class LastCalls:
 
     def _read_together_with(self, host: str) -> None:
         """Read the calls of `host`, and of others that have begun the same task. The ledger may be far away, too."""
-        ledger = self._view.ledger
-        others = [str.__str__(other) for other in self._view.reads.hosts if other not in self._recorded]
+        ledger = self._ledger
+        others = [str.__str__(other) for other in self._reads.hosts if other not in self._recorded]
         group = {host, *others[:GROUP_SIZE]}
         self._recorded.update({name: [] for name in group})
         with suppress(LedgerError):  # the controller reports the error
@@ -105,6 +110,6 @@ class LastCalls:
         by_item: defaultdict[tuple[str, str], dict[str, Claim]] = defaultdict(dict)
         for entry in entries:
             for claim in entry.claims:
-                if (claim.stack, claim.host) == (self._view.stack, host) and not (claim.implied or claim.handler):
+                if (claim.stack, claim.host) == (self._stack, host) and not (claim.implied or claim.handler):
                     by_item[claim.address, claim.item][claim.arguments] = claim
         return [claim for calls in by_item.values() if len(calls) == 1 for claim in calls.values()]

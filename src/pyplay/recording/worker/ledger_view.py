@@ -119,7 +119,7 @@ class LedgerView:
         """The calls that a plan expects its tasks to make."""
         from pyplay.recording.worker import last_calls  # noqa: PLC0415  # only a plan needs it
 
-        return last_calls.LastCalls(self)
+        return last_calls.LastCalls(self.ledger, self.reads, self.stack, self.machines)
 
     def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
         """For `--no-refresh`, return the resources that a task has last applied with `args`, if still valid."""
