@@ -131,10 +131,10 @@ def test_a_connection_lost_between_tasks_is_made_again(lab) -> None:
   tasks:
     - command: echo before
     # Not `pkill -u deploy`: before that command, pyplay closes the user's connection itself.
-    # The connection stays open until the session's privileged parent has exited too.
+    # A connection stays open until its privileged parent has exited too. Other tests leave sessions of their own.
     - shell: |
-        p=$(pgrep -u deploy -f 'sshd(-session)?: deploy') && parent=$(ps -o ppid= -p $p) && kill $p || exit
-        while kill -0 $p || kill -0 $parent; do sleep 0.05; done
+        p=$(pgrep -u deploy -f 'sshd(-session)?: deploy') && parents=$(ps -o ppid= -p $p) && kill $p || exit
+        for each in $p $parents; do while kill -0 $each; do sleep 0.05; done; done
       delegate_to: h1root
     - command: echo after
 """, inventory=lab.inventory(hosts="h1", extra="[aside]\nh1root ansible_host=198.18.0.11 ansible_user=root"))  # fmt: skip
