@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError, OptionsError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
 from pyplay.executor.spare import SpareWorkers
@@ -35,9 +35,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import LedgerEntry
     from pyplay.plan.model.records import Proposal
-    from pyplay.plan.model.steps import Basis, Plan
+    from pyplay.plan.model.steps import Plan
     from pyplay.plan.snapshot.recorder import Recorder
-    from pyplay.planning.controller.apply.progress import Supplied
     from pyplay.planning.controller.apply.stale_plan import EarlyLocks
     from pyplay.removal.api import Reverts
     from pyplay.run.console import Console
@@ -75,7 +74,7 @@ class ApplyRequest:
     strict: bool = False
     allow_newer: bool = False
     allow_unplanned_commands: bool = False
-    in_playset: bool = False
+    in_playset: str | None = None
 
 
 class Rollback(NamedTuple):
@@ -127,7 +126,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
     key = ensure_key(os.environ)
-    proposal, project, console = propose(request.run, caller, watch=watch, destroy=request.destroy)
+    proposal, project, console = propose(request.run, caller, watch=watch, destroy=request.destroy, is_saved=True)
     if project.settings.diff_reveal:
         hint = "a saved plan could expose secrets; omit -o, or unset PYPLAY_DIFF_REVEAL"
         raise OptionsError.of("plan-option", "a plan cannot be saved with the setting diff_reveal", help=hint)
@@ -179,28 +178,10 @@ def _make(
     if rollback is not None:
         return rollback.reverts.added_to(made, project, console)
     if made.ledger is not None and made.ledger.lineage:
-        _warn_if_rolled_back(project, made.ledger)
+        from pyplay.commands.stored_revisions import warn_if_rolled_back  # noqa: PLC0415
+
+        warn_if_rolled_back(project, made.ledger)
     return made
-
-
-def _warn_if_rolled_back(project: Project, basis: Basis) -> None:
-    """Warn if the last apply was a rollback, and `project` still has the revision that it took back."""
-    from pyplay.ledger.revisions import load_revision  # noqa: PLC0415
-    from pyplay.recording.controller.opening import open_ledger  # noqa: PLC0415
-    from pyplay.recording.controller.revisions import rolled_back, runs_by_stack  # noqa: PLC0415
-
-    with closing(open_ledger(project)) as ledger:
-        runs = runs_by_stack(ledger).get(basis.stack, [])
-        run = rolled_back(runs)
-        stored = run and load_revision(ledger, run.revision)
-    if not (run and stored and basis.checkout):
-        return
-    from pyplay.plan.snapshot.revision import Revision  # noqa: PLC0415
-
-    if Revision.unpacked(*stored).moved_to(basis.checkout.root).is_checked_out(project.request.options()):
-        message = f"this plan applies the revision of run {run.name}, which run {runs[-1].name} rolled back"
-        hint = "revert or fix the change in the project first, unless you mean to apply it again"
-        project.warn(Diagnostic("rolled-back", message, help=hint, severity=Severity.WARNING))
 
 
 def apply(request: ApplyRequest, caller: Caller) -> int:
@@ -297,6 +278,7 @@ def propose(
     *,
     watch: Watch | None = None,
     destroy: bool = False,
+    is_saved: bool = False,
     rollback: Rollback | None = None,
 ) -> tuple[Proposal, Project, Console]:
     """Plan the playbooks of `request`, for an apply. Raises AuthorError.
@@ -316,7 +298,7 @@ def propose(
         with console.reporting():
             made = _make(project, console, early_locks, destroy=destroy, rollback=rollback)
             document = create_plan.describe(project, made, shows_private=project.shows_private_text)
-            snapshot = capture.take_snapshot(reads, project, made.in_full)
+            snapshot = capture.take_snapshot(reads, project, made.in_full, is_saved=is_saved)
     return Proposal(plan=made, document=document, options=request.options(), snapshot=snapshot), project, console
 
 
@@ -357,6 +339,7 @@ def carry_out(
     A rollback passes its `reverts`.
     """
     from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
+    from pyplay.commands.stored_revisions import add_to_playset, supplied  # noqa: PLC0415
     from pyplay.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
     from pyplay.planning.controller.apply.run_apply import apply_plan  # noqa: PLC0415
     from pyplay.planning.controller.apply.summary import warn_of_new_hosts  # noqa: PLC0415
@@ -397,26 +380,16 @@ def carry_out(
                 locks=locks,
                 inputs=inputs_digest(proposal),
                 fingerprint=proposal.fingerprint,
-                source=reverts or (None if request.in_playset else _supplied(proposal, project)),
+                source=reverts or (None if request.in_playset else supplied(proposal, project)),
             )
+            if request.in_playset:
+                add_to_playset(proposal, project, request.in_playset)
             if code == 0:
                 _check_removed_for_drift(project, console, plan)
                 code = report_left_access(project, console, plan.orphans)  # the apply itself counts as a success
         if options.is_saved and code != INTERRUPTED:
             warn_of_new_hosts(project, plan)
         return code
-
-
-def _supplied(proposal: Proposal, project: Project) -> Supplied | None:
-    """Return the revision of an apply that has a ledger."""
-    from pyplay.plan.snapshot.revision import Revision  # noqa: PLC0415
-    from pyplay.planning.controller.apply.progress import Supplied  # noqa: PLC0415
-
-    basis = proposal.plan.ledger
-    if basis is None or basis.checkout is None:
-        return None
-    revision = Revision.of(proposal, project, basis.checkout.root)
-    return Supplied(revision, revision.identity(proposal))
 
 
 def _check_removed_for_drift(project: Project, console: Console, plan: Plan) -> None:

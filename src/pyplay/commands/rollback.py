@@ -83,7 +83,7 @@ def rollback(name: str | None, given: Mapping[str, Any], caller: Caller, *, auto
         subject, free = find_subject(ledger, settings, own, name, warnings.append)
         if not (shares := shares_of(subject, free)):
             raise no_revision(subject.runs[-1])
-        revisions = [_revision_of(ledger, share.target) for share in shares]  # none may be found missing halfway
+        revisions = [revision_of(ledger, share.target) for share in shares]  # none may be found missing halfway
         current = settings.changed(ledger_url=location) if settings.ledger_url else settings
         command = _Command(ledger, subject, given, current, root_of(settings, own), auto_approve=auto_approve)
         caller, code = replace(caller, warnings=(*caller.warnings, *warnings)), 0
@@ -123,7 +123,7 @@ class _Command:
         with ExitStack() as stack:
             revision = _placed(revision, self._settings, self._root, stack)
             stored = self._newest.revision and load_revision(self._ledger, self._newest.revision)
-            newest = Revision.unpacked(*stored).moved_to(revision.root) if stored else revision
+            newest = Revision.unpacked(stored).moved_to(revision.root) if stored else revision
             stack.enter_context(chdir(revision.snapshot.directory))
             logins = {name: getattr(self._settings_of(newest), name) for name in LOGIN_SETTINGS}
             caller = replace(caller, settings=self._settings_of(revision).changed(**logins))
@@ -238,9 +238,10 @@ def _new_names(ledger: Ledger, run: RunRecord) -> dict[str, str]:
     return {move.old: apply_moves(move.old, "host", moves) for move in moves if move.kind == "host"}
 
 
-def _revision_of(ledger: Ledger, run: RunRecord) -> Revision:
+def revision_of(ledger: Ledger, run: RunRecord) -> Revision:
+    """Return the revision of `run`. Raises OptionsError if the ledger does not have it."""
     if stored := run.revision and load_revision(ledger, run.revision):
-        return Revision.unpacked(*stored)
+        return Revision.unpacked(stored)
     cause = "has expired, or is encrypted with another key" if run.revision else "was not stored"
     hint = "check that version out, and apply it with --prune; for a playset, use `pyplay playset rollback`"
     raise OptionsError.of("no-revision", f"the revision of run {run.name} {cause}", help=hint)
@@ -254,10 +255,11 @@ def _placed(revision: Revision, settings: Settings, root: Path, stack: ExitStack
     elif not Path(revision.root).is_dir():
         top = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="pyplay-rollback-"))).resolve()
         revision = revision.moved_to(os.path.normpath(top / os.path.relpath(revision.root, revision.top)))
+        records = revision.snapshot.all_records()
         for name, content in revision.files.items():
             Path(name).parent.mkdir(parents=True, exist_ok=True)
             Path(name).write_bytes(content)
-            Path(name).chmod(getattr(revision.snapshot.records.get(f"{STAT} {name}"), "st_mode", 0o600) & 0o700)
+            Path(name).chmod(getattr(records.get(f"{STAT} {name}"), "st_mode", 0o600) & 0o700)
     for needed in map(Path, (revision.snapshot.directory, *revision.snapshot.projects)):
         for directory in (each for each in reversed((needed, *needed.parents)) if not each.exists()):
             try:

@@ -3,12 +3,15 @@
 Every file is an encrypted blob that is named by its keyed digest, so revisions share equal files. A document of the
 kind `REVISION` lists the blobs of one revision. Their names begin with `BLOB_PREFIX`, so that the search for unused
 undo data never reads them.
+
+A manifest may have only the SHA-256 of a file. A run that reads such a file adds its content to the revision.
 """
 
 from __future__ import annotations
 
+import hashlib
 import json
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import REVISION, update
@@ -17,12 +20,26 @@ from pyplay.ledger.prefetch import in_groups
 from pyplay.ledger.store.statements import statements_for
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+    from pathlib import PurePath
 
     from pyplay.ledger.store.sql import Ledger
 
 BLOB_PREFIX = "revision "
 _LARGE_BYTES = 1 << 16  # the document has the sizes only of files that are larger
+
+
+class StoredRevision(NamedTuple):
+    """The `manifest` and `files` that were saved. `contents` has those and all added ones, by their SHA-256."""
+
+    manifest: str
+    files: dict[str, bytes]
+    contents: dict[str, bytes]
+
+
+def playset_revision(directory: PurePath) -> str:
+    """Return the name of the revision that holds the local snapshot `PLAYSET/snapshots/HASH`."""
+    return f"playset {directory.parent.parent.name} {directory.name}"
 
 
 def has_revision(ledger: Ledger, name: str) -> bool:
@@ -36,34 +53,53 @@ def save_revision(ledger: Ledger, name: str, manifest: str, files: Mapping[str, 
     names = {path: BLOB_PREFIX + codec.content_digest(content) for path, content in files.items()}
     index = json.dumps([manifest, names]).encode()
     index_name = BLOB_PREFIX + codec.content_digest(index)
-    contents = {names[path]: content for path, content in files.items()} | {index_name: index}
+    _put(ledger, name, {names[path]: content for path, content in files.items()} | {index_name: index}, index_name)
+
+
+def add_contents(ledger: Ledger, name: str, contents: Iterable[bytes]) -> None:
+    """Add the `contents` that a run has read to the revision `name`, if that is stored. Raises LedgerError."""
+    if blobs := {BLOB_PREFIX + ledger.codec.content_digest(content): content for content in contents}:
+        _put(ledger, name, blobs, "")
+
+
+def _put(ledger: Ledger, name: str, contents: Mapping[str, bytes], index_name: str) -> None:
+    """With an `index_name`, create the revision. Without one, add those `contents` to it that it lacks."""
 
     def transaction() -> Transaction:
-        document, others = ledger.document(REVISION, name), ledger.documents(REVISION)
-        if document.body is not None:
+        document = ledger.document(REVISION, name)
+        if bool(document.body) == bool(index_name):  # another process has been faster, or the revision has expired
+            return Transaction()
+        body: dict[str, Any] = document.body or {"index": index_name, "blobs": []}
+        if not (new := contents.keys() - body["blobs"]):
             return Transaction()
         # Most files are stored already. If a revision that has them expires meanwhile, the write is repeated.
-        sharing = [other for other in others if not contents.keys().isdisjoint(other.body["blobs"])]
+        sharing = [other for other in ledger.documents(REVISION) if not new.isdisjoint(other.body["blobs"])]
         stored = {blob for other in sharing for blob in other.body["blobs"]}
-        blobs = {blob: codec.content(contents[blob])[1] for blob in contents.keys() - stored}
-        sizes = {blob: len(content) for blob, content in contents.items() if len(content) > _LARGE_BYTES}
-        body = {"index": index_name, "blobs": sorted(contents), "sizes": sizes}
+        blobs = {blob: ledger.codec.content(contents[blob])[1] for blob in new - stored}
+        sizes = {blob: len(contents[blob]) for blob in new if len(contents[blob]) > _LARGE_BYTES}
+        body = {**body, "blobs": sorted({*body["blobs"], *new}), "sizes": body.get("sizes", {}) | sizes}
         return Transaction(put=[replace(document, body=body)], blobs=blobs, unchanged=sharing)
 
     update(ledger, transaction)
 
 
-def load_revision(ledger: Ledger, name: str) -> tuple[str, dict[str, bytes]] | None:
-    """Return the manifest and the files of a revision, or None if it has expired or is encrypted with another key."""
+def load_revision(ledger: Ledger, name: str, only: str = "") -> StoredRevision | None:
+    """Return a revision, or None if it has expired or is encrypted with another key.
+
+    If it has files whose names start with `only`, no others are read.
+    """
     body = ledger.document(REVISION, name).body
-    if body is None:
+    if body is None or (index := ledger.content(body["index"])) is None:
         return None
-    blobs = (blob for names in in_groups(body["blobs"]) for blob in ledger.blobs(names).items())
+    manifest, names = json.loads(index)
+    selected = {path: blob for path, blob in names.items() if only and path.startswith(only)}
+    needed = set(selected.values()) or set(body["blobs"]) - {body["index"]}
+    blobs = (blob for group in in_groups(needed) for blob in ledger.blobs(group).items())
     contents = {key: content for key, blob in blobs if (content := ledger.codec.read_content(blob)) is not None}
-    if len(contents) < len(body["blobs"]):
+    if len(contents) < len(needed):
         return None
-    manifest, files = json.loads(contents[body["index"]])
-    return manifest, {path: contents[key] for path, key in files.items()}
+    files = {path: contents[blob] for path, blob in (selected or names).items()}
+    return StoredRevision(manifest, files, {hashlib.sha256(each).hexdigest(): each for each in contents.values()})
 
 
 def added_sizes(ledger: Ledger, names: Sequence[str]) -> Iterator[int]:

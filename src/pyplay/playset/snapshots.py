@@ -2,7 +2,8 @@
 
 A rollout can take hours. Playbooks therefore run from a snapshot, so that every step uses the same files even if the
 originals change in the meantime. The directories are only a cache: git has the files of a commit, and the ledger has
-those of a local playbook, among its revisions. A *spec* is the rendered template of one application.
+those of a local playbook, among its revisions. It has a file that git ignores only once an apply has read it.
+A *spec* is the rendered template of one application.
 """
 
 from __future__ import annotations
@@ -17,8 +18,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.lfs import find_pointer
+from pyplay.base.source.git import ignored_files
 from pyplay.ledger.documents import REVISION
-from pyplay.ledger.revisions import drop_revisions, load_revision, save_revision
+from pyplay.ledger.revisions import drop_revisions, load_revision, playset_revision, save_revision
 from pyplay.playset.commit_files import CommitFiles
 from pyplay.playset.definition.model import DAY
 from pyplay.playset.errors import PlaysetError
@@ -27,6 +29,7 @@ from pyplay.playset.values import digest
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterable, Iterator, Mapping
 
+    from pyplay.ledger.revisions import StoredRevision
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.application import Application, Spec
     from pyplay.playset.git import Repositories
@@ -83,7 +86,7 @@ class Snapshots:
         if not directory.is_dir() and application.commit:
             self._take_from_git({**application.spec["playbook"], "revision": application.commit})
         if not directory.is_dir() and (stored := load_revision(self._ledger, self._name_of(application.snapshot))):
-            _unpack(directory, *stored)
+            _unpack(directory, *_completed(stored, self._root_of(application)))
         if not directory.is_dir():
             message = f"the snapshot of revision {application.revision[:8]} is not in {self._directory} or the ledger"
             hint = "use the checkout that synced that revision, or restore the playbook's files and sync"
@@ -91,18 +94,25 @@ class Snapshots:
         return directory
 
     def _name_of(self, snapshot: str) -> str:
-        return f"playset {self._directory.parent.name} {snapshot}"
+        return playset_revision(self._directory / snapshot)
+
+    def _root_of(self, application: Application) -> Path:
+        return self._project / application.spec["playbook"]["root"]
 
     def store(self, rollout: Rollout) -> None:
         """Have the ledger hold exactly the local snapshots that `rollout` may need. Raises LedgerError and OSError."""
         members = rollout.members.values()
-        local = {app.snapshot for m in members for app in (m.desired, m.live, m.fallback) if app and not app.commit}
-        stored = {document.name for document in self._ledger.documents(REVISION, self._name_of(""))}
-        for snapshot in local:
+        local = {
+            app.snapshot: app for m in members for app in (m.desired, m.live, m.fallback) if app and not app.commit
+        }
+        prefix = self._name_of("*").removesuffix("*")
+        stored = {document.name for document in self._ledger.documents(REVISION, prefix)}
+        for snapshot, application in local.items():
             root = self._directory / snapshot
             if snapshot and self._name_of(snapshot) not in stored and root.is_dir():
                 paths = (path for path in self._files(root, ()) if not path.name.startswith(".pyplay"))
-                save_revision(self._ledger, self._name_of(snapshot), *_read(root, paths))
+                kept = _without_ignored(*_read(root, paths), self._root_of(application))
+                save_revision(self._ledger, self._name_of(snapshot), *kept)
         drop_revisions(self._ledger, stored.difference(map(self._name_of, local)))
 
     def _take_from_git(self, playbook: Mapping[str, str]) -> tuple[str, str]:
@@ -130,11 +140,11 @@ class Snapshots:
         try:
             paths = list(self._files(root, ()))
             _check_size(str(root), [path.stat().st_size for path in paths])
-            manifest, files = _read(root, paths)
+            modes, files = _read(root, paths)
             programs = {name for name in files if os.access(root / name, os.X_OK)}
             snapshot = digest([(name, name in programs, hashlib.sha256(files[name]).hexdigest()) for name in files])
             if not (self._directory / snapshot).is_dir():
-                _unpack(self._directory / snapshot, manifest, files)
+                _unpack(self._directory / snapshot, modes, files)
         except OSError as error:
             message = f"cannot take a snapshot of {error.filename or root}: {error.strerror}"
             raise PlaysetError.of("playset-snapshot", message, help="check `playbook` and the permissions") from error
@@ -163,19 +173,41 @@ def _check_size(source: str, sizes: Collection[int]) -> None:
         raise PlaysetError.of("playset-snapshot", message, help=hint)
 
 
-def _read(root: Path, paths: Iterable[Path]) -> tuple[str, dict[str, bytes]]:
-    """Return the files at `paths` as a revision. Its manifest has their modes."""
+def _read(root: Path, paths: Iterable[Path]) -> tuple[dict[str, int], dict[str, bytes]]:
+    """Return the modes and the contents of the files at `paths`."""
     named = {str(path.relative_to(root)): path for path in paths}
     modes = {name: path.stat().st_mode & 0o7777 for name, path in named.items()}
-    return json.dumps(modes), {name: path.read_bytes() for name, path in named.items()}
+    return modes, {name: path.read_bytes() for name, path in named.items()}
 
 
-def _unpack(target: Path, manifest: str, files: Mapping[str, bytes]) -> None:
+def _without_ignored(modes: Mapping[str, int], files: Mapping[str, bytes], root: Path) -> tuple[str, dict[str, bytes]]:
+    """Return a revision's manifest and files. Of one that git ignores in `root`, it has only the mode and digest."""
+    paths = {name: str(root / name) for name in files}
+    ignored = ignored_files(paths.values(), str(root))
+    kept = {name: content for name, content in files.items() if paths[name] not in ignored}
+    others = {name: [modes[name], hashlib.sha256(files[name]).hexdigest()] for name in files if name not in kept}
+    return json.dumps({**modes, **others}), kept
+
+
+def _completed(stored: StoredRevision, root: Path) -> tuple[dict[str, int], dict[str, bytes]]:
+    """Return the modes and contents of a revision. An ignored file that no apply has read is as `root` has it now."""
+    modes: dict[str, int] = {}
+    files = dict(stored.files)
+    for name, details in json.loads(stored.manifest).items():
+        modes[name], checksum = (details, "") if name in files else details
+        if checksum in stored.contents:
+            files[name] = stored.contents[checksum]
+        elif checksum and (root / name).is_file():
+            files[name] = (root / name).read_bytes()
+    return modes, files
+
+
+def _unpack(target: Path, modes: Mapping[str, int], files: Mapping[str, bytes]) -> None:
     with staging_directory(target) as staging:
-        for name, mode in json.loads(manifest).items():
+        for name, content in files.items():
             (staging / name).parent.mkdir(parents=True, exist_ok=True)
-            (staging / name).write_bytes(files[name])
-            (staging / name).chmod(mode)
+            (staging / name).write_bytes(content)
+            (staging / name).chmod(modes[name])
 
 
 def file_in(snapshot: Path, spec: Spec, path: str) -> Path:

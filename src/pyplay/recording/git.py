@@ -11,12 +11,12 @@ from __future__ import annotations
 
 import hashlib
 import os
-import subprocess
 from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.source.git import git_output
 from pyplay.ledger.location import root_of
 from pyplay.plan.model.checkout import Checkout
 
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 _CONFIGURATION = ("*.y*ml", *(f"{name}/**/*" for name in ("tasks", "vars", "defaults", "group_vars", "host_vars")))
-_SET_FOR_HOOKS = ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")  # they may name another repository
 
 
 class _Commit(NamedTuple):
@@ -175,17 +174,9 @@ class Git:
     def _ask(self, *arguments: str) -> str | None:
         """Return what git prints, or None if it fails."""
         if arguments not in self._answers:
-            self._answers[arguments] = self._run(arguments) if self._exists else None
+            output = git_output(str(self._directory), *arguments) if self._exists else None
+            self._answers[arguments] = None if output is None else os.fsdecode(output).strip()
         return self._answers[arguments]
-
-    def _run(self, arguments: tuple[str, ...]) -> str | None:
-        environ = {name: value for name, value in os.environ.items() if name not in _SET_FOR_HOOKS}
-        command = ["git", "--no-optional-locks", "-C", str(self._directory), *arguments]
-        try:
-            done = subprocess.run(command, env=environ, stdin=subprocess.DEVNULL, capture_output=True, check=False)
-        except OSError, ValueError:
-            return None
-        return None if done.returncode else os.fsdecode(done.stdout).strip()
 
 
 def _directory_digest(directory: Path) -> str:

@@ -28,7 +28,7 @@ APPLY_OPTIONS = (
         is_flag=True,
         help="Allow commands on network devices that were not in the plan, but become necessary during the apply.",
     ),
-    o.option("--in-playset", is_flag=True, hidden=True),  # for playsets, which store their revisions themselves
+    o.option("--in-playset", hidden=True),  # the directory of its snapshot, which takes the place of a revision
     *o.LIVE,
 )
 _CHOICES = ("auto_approve", "strict", "allow_newer", "allow_unplanned_commands", "in_playset")

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 
 _JSON = o.shared(shared_options.TEXT_OR_JSON)
 _DIFFS = o.option("-D", "--diff", "diffs", is_flag=True, help="Include the diffs that the run printed.")
+_FILES = o.option("--files", is_flag=True, help="List the files of an apply's revision instead, from the ledger.")
 _RUN = click.argument("run", default="last")
 _SPAN = (
     o.option(
@@ -157,10 +158,19 @@ def list_runs(*, as_json: bool, count: int | None, **wanted: Any) -> None:
     )
 
 
-@_subcommand("show", _RUN, _DIFFS, _JSON)
-def show(*, run: str, diffs: bool, as_json: bool) -> None:
+@_subcommand("show", _RUN, _DIFFS, _FILES, _JSON, *WORKSPACE, *o.VAULT)
+def show(*, run: str, diffs: bool, files: bool, as_json: bool, **params: Any) -> None:
     """Show a run's outcome, failures, changes and slowest tasks."""
-    _write(_details(run, diffs=diffs), lambda document: text.show_lines(document, painted), as_json=as_json)
+    if diffs if files else any(params.values()):
+        raise click.UsageError("--diff cannot be used with --files, and the ledger's options need --files")
+    if not files:
+        _write(_details(run, diffs=diffs), lambda document: text.show_lines(document, painted), as_json=as_json)
+        return
+    from pyplay.cli.commands import ledger  # noqa: PLC0415  # only this option opens a project
+    from pyplay.commands.revision_files import file_lines, revision_files  # noqa: PLC0415
+
+    with ledger.opened(params) as (_, opened):
+        _write(revision_files(opened, run), file_lines, as_json=as_json)
 
 
 @_subcommand("diff", click.argument("first", metavar="RUN"), click.argument("second", metavar="RUN"), _JSON)

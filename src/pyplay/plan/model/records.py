@@ -18,7 +18,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.plan.model.checkout import Checkout
 from pyplay.plan.model.removals import Advice, Disposition, Notifications, Orphans, Preserved, ProbeFindings, Removal
 from pyplay.plan.model.replacements import Replacement, Watch
-from pyplay.plan.model.snapshot import Failure, FileStatus, LargeFile, Snapshot
+from pyplay.plan.model.snapshot import Failure, FileStatus, LargeFile, Snapshot, SourceFile
 from pyplay.plan.model.steps import (
     Basis,
     Call,
@@ -95,6 +95,7 @@ RECORDS: Mapping[str, type] = {
     "resource-id": ResourceId,
     "skipped": Skipped,
     "snapshot": Snapshot,
+    "source-file": SourceFile,
     "step": Step,
     "transfer": Transfer,
     "undo-rule": UndoRule,

@@ -8,6 +8,7 @@ This is the data that a plan file stores. The package `plan.snapshot` records an
 from __future__ import annotations
 
 import hashlib
+from dataclasses import field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -29,6 +30,8 @@ SUPPLIED = "supplied"
 """In a revision, the kind of record for a directory or file that belongs to it, with the time of its plan in ns."""
 OUTPUT = "output"
 """In a revision, the kind of record for a path that its own tasks write. That is read from disk."""
+COMMIT = "commit"
+"""In a revision, the kind of record for its repository, with the commit that was checked out."""
 
 
 class FileStatus(NamedTuple):
@@ -61,6 +64,20 @@ class LargeFile(NamedTuple):
     digest: str = ""
 
 
+class SourceFile(NamedTuple):
+    """A file of the project that a run may read, or a directory with its `names`.
+
+    `digest` is the file's SHA-256, or "" if it has none. Its `content` is None if the plan has read the file, or does
+    not keep it. A revision keeps that content only if it `is_small`.
+    """
+
+    status: FileStatus
+    digest: str = ""
+    names: list[str] | None = None
+    content: bytes | None = None
+    is_small: bool = False
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Snapshot:
     """Everything that a plan read on the controller.
@@ -69,6 +86,7 @@ class Snapshot:
         directory: The working directory.
         began: When the plan began, with the offset of its time zone.
         records: The results of the reads, under keys of the form `KIND SUBJECT`, such as `stat /etc/hosts`.
+        sources: The files and directories that the apply or a rollback may read, by path.
         projects: The directories of the playbooks.
         roles: The directories of their roles.
         secrets: The strings in the records that must be masked in output.
@@ -78,10 +96,34 @@ class Snapshot:
     directory: str
     began: dt.datetime
     records: Mapping[str, Any]
+    sources: Mapping[str, SourceFile] = field(default_factory=dict[str, SourceFile])
     projects: tuple[str, ...] = ()
     roles: tuple[str, ...] = ()
     secrets: tuple[str, ...] = ()
     seed: str = ""
+
+    def all_records(self) -> dict[str, Any]:
+        """Return `records`, and the same kinds for `sources`. A `SourceFile` stands for content that is not kept."""
+        records: dict[str, Any] = {}
+        for path, source in self.sources.items():
+            records[f"{STAT} {path}"], records[f"{IS_LINK} {path}"] = source.status, False  # `records` has the links
+            if source.names is not None:
+                records[f"{LISTING} {path}"] = source.names
+            elif source.digest:
+                records[f"{CONTENT} {path}"] = source if source.content is None else source.content
+        return {**records, **self.records}
+
+    def read_files(self) -> dict[str, bytes]:
+        """Return the contents that the plan has read, by path."""
+        return {path: content for path, content in records_of(self.records, CONTENT) if isinstance(content, bytes)}
+
+    def digests(self) -> dict[str, str]:
+        """Return the SHA-256 of each file that has one, by path."""
+        digests = {path: source.digest for path, source in self.sources.items() if source.digest}
+        digests |= {
+            path: each.digest for path, each in records_of(self.records, CONTENT) if isinstance(each, LargeFile)
+        }
+        return digests | {path: hashlib.sha256(content).hexdigest() for path, content in self.read_files().items()}
 
     def without_passwords(self) -> Snapshot:
         """Return the snapshot without its password records, so that it can be saved."""

@@ -14,86 +14,109 @@ import contextlib
 import os
 import tempfile
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.base.source.diagnostic_text import source_line
 from pyplay.base.source.project_roots import project_name
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.location import recording_in
+from pyplay.ledger.location import path_in_project, recording_in
+from pyplay.plan.model.snapshot import CONTENT, records_of
 from pyplay.plan.model.steps import CONTROLLER, Plan, Step, Verdict
-from pyplay.plan.snapshot.extra_files import ExtraFiles
+from pyplay.plan.snapshot.extra_files import ExtraFiles, source_paths
 from pyplay.plan.snapshot.observations import LOOKUP_WRITES
 from pyplay.plan.snapshot.replay import Replay
 from pyplay.plan.snapshot.replay_keys import key_of
+from pyplay.plan.snapshot.revision import RevisionRecorder
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 
-    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Task
-    from pyplay.plan.model.snapshot import Snapshot
+    from pyplay.plan.model.snapshot import Snapshot, SourceFile
     from pyplay.plan.snapshot.recorder import Recorder
     from pyplay.run.project import Project
 
 _NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)
 
 
-def take_snapshot(recorder: Recorder, project: Project, plan: Plan) -> Snapshot:
+def take_snapshot(recorder: Recorder, project: Project, plan: Plan, *, is_saved: bool) -> Snapshot:
     """Return the snapshot of what `project` read for `plan`, with the extra files added. Raises AuthorError."""
-    playbook_dirs = list(dict.fromkeys(play.basedir for play in project.loader.plays.values()))
-    role_dirs = list(dict.fromkeys(role.path for role in project.loader.roles.values()))
-    if not recorder.reads_revision:  # that has its extra files, and must get none from the checkout
-        _add_extra_files(ExtraFiles(recorder, _password_files(project)), project, plan, playbook_dirs, role_dirs)
-    snapshot = recorder.finish(playbook_dirs, role_dirs, project.secrets)
+    if isinstance(recorder, RevisionRecorder):  # that has its sources, and must get none from the checkout
+        sources = recorder.sources
+        _warn_of_lacking_files(recorder, project, plan)
+    else:
+        sources = _sources(recorder, project, plan, is_saved=is_saved)
+    snapshot = replace(recorder.finish(_playbook_dirs(project), _role_dirs(project), project.secrets), sources=sources)
     # An apply may show these texts before the task that reads their secrets has run.
     secrets_in_texts = (secret for text in _file_texts(plan) for secret in project.secrets.parts_of(text))
     return replace(snapshot, secrets=tuple(dict.fromkeys((*snapshot.secrets, *secrets_in_texts))))
 
 
-def _add_extra_files(
-    extra: ExtraFiles, project: Project, plan: Plan, playbook_dirs: Sequence[str], role_dirs: Sequence[str]
-) -> None:
+def _playbook_dirs(project: Project) -> list[str]:
+    return list(dict.fromkeys(play.basedir for play in project.loader.plays.values()))
+
+
+def _role_dirs(project: Project) -> list[str]:
+    return list(dict.fromkeys(role.path for role in project.loader.roles.values()))
+
+
+def _uncertain_steps(plan: Plan) -> list[Step]:
+    """Return the steps that were not run in check mode, or whose work an earlier step may change."""
+    return [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
+
+
+def _warn_of_lacking_files(recorder: RevisionRecorder, project: Project, plan: Plan) -> None:
+    """Name the files that a rollback cannot get, and whose need its plan cannot rule out."""
+    if lacking := recorder.lacking_files(set(_step_paths(project, _uncertain_steps(plan)))):
+        names = join_names(sorted(map(path_in_project, lacking)))
+        message = f"the revision lacks {names}; a task that needs such a file will fail, after earlier tasks have run"
+        hint = "restore the earlier version in the checkout, or fetch the revision's commit"
+        project.warn(Diagnostic("lacking-files", message, help=hint, severity=Severity.WARNING))
+
+
+def _sources(recorder: Recorder, project: Project, plan: Plan, *, is_saved: bool) -> dict[str, SourceFile]:
+    extra = ExtraFiles(recorder, _password_files(project))
     for directory in project.plugins.folders("callback"):  # planning loads no callbacks, but the apply will
-        extra.add_tree(directory)
-    # These steps were not run in check mode, or an earlier step may change what they do.
-    uncertain_steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
-    if not (plan.has_work or uncertain_steps or plan.ledger is not None):
-        return
-    _add_step_files(extra, project, uncertain_steps)
-    for files in project.inventory.vars_files:
-        for name in ("group_vars", "host_vars"):
-            extra.add_tree(os.path.join(files.basedir, name))
-    for directory in (*role_dirs, *playbook_dirs):
-        extra.add_project(directory)
-    if plan.undecided_plays or any(step.open_ended for step in uncertain_steps):
-        # There are tasks that the plan has not seen, and they may use any role.
-        _add_all_roles(extra, project, playbook_dirs)
-    if plan.ledger is not None:
-        _add_revision_files(extra, project, playbook_dirs, role_dirs)
-    extra.add_variables()
+        extra.sources.add_for_apply(directory)
+    uncertain_steps = _uncertain_steps(plan)
+    may_read_more = plan.has_work or bool(uncertain_steps)
+    if may_read_more or plan.ledger is not None:
+        for path in _step_paths(project, uncertain_steps):
+            extra.sources.add_for_apply(path)
+        for files in project.inventory.vars_files:
+            for name in ("group_vars", "host_vars"):
+                extra.sources.add_tree(os.path.join(files.basedir, name))
+        for directory in (*_role_dirs(project), *_playbook_dirs(project)):
+            extra.add_project(directory)
+        if plan.undecided_plays or any(step.open_ended for step in uncertain_steps):
+            _add_all_roles(extra, project)  # there are tasks that the plan has not seen, and they may use any role
+        _add_named_files(extra, project, recorder)
+    return extra.sources.finish([*_playbook_dirs(project), inputs.getcwd()][0], keeps_all=is_saved and may_read_more)
 
 
-def _add_all_roles(extra: ExtraFiles, project: Project, playbook_dirs: Sequence[str]) -> None:
-    beside_playbooks = [os.path.join(basedir, "roles") for basedir in playbook_dirs]
+def _add_all_roles(extra: ExtraFiles, project: Project) -> None:
+    beside_playbooks = [os.path.join(basedir, "roles") for basedir in _playbook_dirs(project)]
     for directory in (*beside_playbooks, *project.settings.roles_path):
         extra.add_roles(directory)
 
 
-def _add_revision_files(
-    extra: ExtraFiles, project: Project, playbook_dirs: Sequence[str], role_dirs: Sequence[str]
-) -> None:
-    """Add the files that a rollback may need. It may run the tasks and handlers that this plan has skipped."""
+def _add_named_files(extra: ExtraFiles, project: Project, recorder: Recorder) -> None:
+    """Add the files that any task names. A rollback may run the tasks and handlers that this plan has skipped."""
     loaded_roles = [role.name for role in project.loader.roles.values()]
     for task in project.loader.tasks.values():
         extra.add_named_by(task, project.loader.plays[task.play_id].basedir)
         if traits_of(task.resolved_action).name == "include_role" and task.args.get("name") not in loaded_roles:
-            _add_all_roles(extra, project, playbook_dirs)
-    extra.add_named_in_files(playbook_dirs, role_dirs)
+            _add_all_roles(extra, project)
     for source in project.options.inventory_sources:  # a script has only been run
-        extra.add_tree(inputs.abspath(source))
+        extra.sources.add_tree(source)
+    for path, _ in records_of(recorder.records, CONTENT):
+        extra.sources.add_tree(path, is_named=False)
+    extra.add_named_in_files(_playbook_dirs(project), _role_dirs(project))
 
 
 def _file_texts(plan: Plan) -> Iterator[str]:
@@ -104,27 +127,26 @@ def _file_texts(plan: Plan) -> Iterator[str]:
         yield from (text for text in texts if isinstance(text, str))
 
 
-def _add_step_files(extra: ExtraFiles, project: Project, steps: Iterable[Step]) -> None:
-    """Add the files that the tasks of `steps` use: source files, and modules that are not built in."""
+def _step_paths(project: Project, steps: Iterable[Step]) -> Iterator[str]:
+    """Yield the paths that the tasks of `steps` may use: source files, and modules that are not built in."""
     tasks = {task.address: task for task in project.loader.tasks.values()}
     step_tasks: dict[str, Task] = {}
     for step in steps:
         if task := tasks.get(step.address):
             step_tasks[step.address] = task
-            extra.add_sources(task, step.arguments or {}, project.loader.plays[task.play_id].basedir)
+            yield from source_paths(task, step.arguments or {}, project.loader.plays[task.play_id].basedir)
     for task in step_tasks.values():  # the raw arguments may name a directory, as `conf/{{ x }}.j2` does
-        extra.add_sources(task, task.args, project.loader.plays[task.play_id].basedir)
+        yield from source_paths(task, task.args, project.loader.plays[task.play_id].basedir)
     actions = {task.resolved_action for task in step_tasks.values()}
     for action in actions:
         if traits_of(action).name:  # it is built in
             continue
         with contextlib.suppress(AuthorError):
             module = project.search.find(action)
-            for path in (module.place, *module.utils):
-                extra.add_tree(path)
+            yield from (module.place, *module.utils)
             collection, separator, _ = module.place.rpartition("/plugins/")
             if separator:
-                extra.add_tree(f"{collection}/plugins/module_utils")
+                yield f"{collection}/plugins/module_utils"
 
 
 def _password_files(project: Project) -> Iterator[str]:
@@ -163,6 +185,12 @@ def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Gener
         # Attach the source lines now. By the time the error is printed, the snapshot's files are no longer available.
         except AuthorError as error:
             raise type(error)(map(_with_source_line, error.diagnostics)) from error
+
+
+def read_contents(snapshot: Snapshot, is_selected: Callable[[str], bool]) -> Iterator[bytes]:
+    """Yield the contents of the selected files that the plan or the apply has read. Call this within `replaying`."""
+    yield from (content for path, content in snapshot.read_files().items() if is_selected(path))
+    yield from cast("Replay", inputs.view()).read_sources(is_selected)
 
 
 def _checkout_of(plan: Plan, playbooks: Sequence[str], planned_in: Path, started_in: Path) -> Path:

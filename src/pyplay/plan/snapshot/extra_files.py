@@ -1,14 +1,14 @@
-"""Add files to a plan's snapshot that the apply may need although the plan did not read them.
+"""Choose the files that the apply or a rollback may need although the plan did not read them.
 
 The plan cannot evaluate some tasks, so it does not know which files they will read. For an undecided task with
 `src: "conf/{{ name }}.j2"`, this module adds all of `conf/`. A playbook may be located in a home directory, so only the
-usual source directories are included, and only up to a size limit.
+usual source directories are included. `source_files` decides whose content is kept.
 
 A rollback may need the files of any task, so a revision also gets those that the project's text names. No result
 depends on that guess: `replay` refuses a file that was missed and has changed.
 """
 
-# ruff: noqa: PTH111, PTH118, PTH119, PTH120  # paths stay as users wrote them
+# ruff: noqa: PTH113, PTH118, PTH119, PTH120  # paths stay as users wrote them
 
 from __future__ import annotations
 
@@ -16,14 +16,15 @@ import os
 import re
 import shlex
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.lookups.search import candidates
-from pyplay.plan.model.snapshot import CONTENT, records_of
-from pyplay.plan.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
+from pyplay.plan.model.snapshot import records_of
+from pyplay.plan.snapshot.recorder import CREDENTIAL, Recorder
+from pyplay.plan.snapshot.source_files import SourceFiles
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
 
 if TYPE_CHECKING:
@@ -32,10 +33,8 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.language.playbook.model import Task
 
-_MAX_BYTES = 64 << 20
-_MAX_PATHS = 20_000
-_FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils",
-            "templates", "files")  # fmt: skip
+_CODE_FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils")
+_DATA_FOLDERS = ("templates", "files")  # a run reads only what a task names there
 _SUFFIXES = (".yml", ".yaml", ".j2")
 _FILE_LOOPS = ("file", "fileglob", "first_found", "filetree", "community.general.filetree")
 _ENV_LOOKUP = re.compile(rb"""env['"]\s{0,9},\s{0,9}['"](\w{1,200})['"]""")
@@ -45,52 +44,41 @@ _FILE_LOOKUP = re.compile(
 )
 _SOURCE = re.compile(rb"""\bsrc(?:: {1,9}|=)(?:['"]([^'"\n]{1,400})|([^\s,}]{1,400}))""")
 _QUOTED = re.compile(rb"""['"]([^'"]+)['"]""")
+_COMPUTED = re.compile(rb"""^\s*[^\s'"]|[~+]""")
 _OWN_DIRECTORY = re.compile(r"\{\{\s*(?:playbook_dir|role_path)\s*\}\}/")
 _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
 
 
-class ExtraFiles:
-    """Adds files to `recorder`, which must be installed in `base/source/inputs.py`.
+class _Mention(NamedTuple):
+    """The `name` of a file in the text of the file `source`: in a lookup or an `include`, or as a task's `src`."""
 
-    `passwords` holds the paths of password files, which are never added.
+    source: str
+    name: str
+    is_src: bool
+
+
+class ExtraFiles:
+    """Chooses the `sources` for the snapshot of `recorder`, which must be installed in `base/source/inputs.py`.
+
+    `passwords` holds the paths of password files.
     """
 
     def __init__(self, recorder: Recorder, passwords: Iterable[str]) -> None:
-        self._records = recorder.records
-        self._credentials = {name for name, _ in records_of(self._records, CREDENTIAL)}
-        self._left_out = {os.path.realpath(os.path.expanduser(path)) for path in (*passwords, *self._credentials)}
-        self._seen: set[str] = set()
-        self._room = _MAX_BYTES
+        self._credentials = {name for name, _ in records_of(recorder.records, CREDENTIAL)}
+        self.sources = SourceFiles(recorder.records, (*passwords, *self._credentials), self._scan)
+        self._mentions: list[_Mention] = []
 
     def add_project(self, directory: str) -> None:
         """Add the sources of a playbook's directory or of a role."""
-        names = _listed(directory)
-        files_and_plugins = [
-            name for name in names if name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")
-        ]
-        folders = [name for name in _FOLDERS if name in names]
-        for name in (*files_and_plugins, *folders):
-            self.add_tree(os.path.join(directory, name))
+        for name in _listed(directory):
+            is_file_or_plugins = name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")
+            if is_file_or_plugins or name in (*_CODE_FOLDERS, *_DATA_FOLDERS):
+                self.sources.add_tree(os.path.join(directory, name), is_named=name not in _DATA_FOLDERS)
 
     def add_roles(self, directory: str) -> None:
         """Add every role in `directory`."""
         for name in _listed(directory):
             self.add_project(os.path.join(directory, name))
-
-    def add_sources(self, task: Task, args: ModuleOptions, basedir: str) -> None:
-        """Add the files that the arguments of `task` name.
-
-        For a templated name such as `conf/{{ x }}.j2`, add the whole directory that is known (here, `conf/`).
-        """
-        traits = traits_of(task.resolved_action)
-        directories = [task.role.path] if task.role else []
-        directories.append(os.path.dirname(task.origin.path))
-        subdirectory = "tasks" if traits.statement else traits.subdir  # a statement is an include, for example
-        for name in _file_names(task, args):
-            for path in candidates(directories, basedir, subdirectory, name):
-                self.add_tree(os.path.normpath(path))
-        if source := plugin_source(task, args, basedir):
-            self.add_tree(source)
 
     def add_named_by(self, task: Task, basedir: str) -> None:
         """Add the files of the project that `task` names as its source, or in its loop."""
@@ -103,60 +91,47 @@ class ExtraFiles:
         if task.loop_with in _FILE_LOOPS or any(isinstance(each, str) and "{" in each for each in sources):
             sources.append(task.loop)
         directories = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path), basedir]
+        folders = [name for name in _DATA_FOLDERS if name == traits.subdir or task.loop_with in _FILE_LOOPS]
         for name in strings_in(sources):
             first_word = name.partition(" ")[0] if traits.text == "command" else name
-            for path in _existing(first_word, directories):
-                self.add_tree(path)
+            for path in (*_existing(first_word, directories), *_in_folders(first_word, directories, folders)):
+                self.sources.add_tree(path)
 
     def add_named_in_files(self, playbook_dirs: Sequence[str], role_dirs: Sequence[str]) -> None:
-        """Add the files that the recorded ones name: in a lookup, an `include`, or a task that was not loaded."""
-        for source, content in records_of(self._records, CONTENT):
-            if not (isinstance(content, bytes) and source.endswith(_SUFFIXES)):
-                continue
+        """Add the files that the others name: in a lookup, an `include`, or a task that was not loaded."""
+        while self._mentions:
+            source, name, is_src = self._mentions.pop()
             directories = [*(each for each in role_dirs if source.startswith(f"{each}/")), *playbook_dirs]
-            paths = [path for name in _looked_up(content) for path in _existing(name, directories)]
-            for match in _SOURCE.finditer(content):  # a directory may be a whole build, for `synchronize`
-                paths += filter(os.path.isfile, _existing(os.fsdecode(match[1] or match[2]), directories))
-            for path in paths:
-                self.add_tree(path)
+            # The directory of a `src` may be a whole build, for `synchronize`.
+            paths = [path for path in _existing(name, directories) if not is_src or os.path.isfile(path)]
+            for path in (*paths, *_in_folders(name, directories, _DATA_FOLDERS)):
+                self.sources.add_tree(path)
 
-    def add_tree(self, path: str) -> None:
-        """Add a file, or a whole directory tree. Links to directories below it are not entered."""
-        if path in self._seen or len(self._seen) >= _MAX_PATHS:
-            return
-        self._seen.add(path)
-        if inputs.is_link(path):
-            inputs.readlink(path)  # reading through `inputs` records the result
-        if inputs.is_file(path):
-            self._add_file(path)
-            return
-        for name in _listed(path):
-            below = os.path.join(path, name)
-            if name not in (".git", "__pycache__") and not (inputs.is_link(below) and inputs.is_dir(below)):
-                self.add_tree(below)
+    def _scan(self, path: str, content: bytes) -> None:
+        """Note the files that `content` names, and record the environment variables that it looks up."""
+        if path.endswith(_SUFFIXES) and (b"{" in content or b"src" in content):
+            self._mentions += (_Mention(path, name, is_src=False) for name in _looked_up(content))
+            names = (os.fsdecode(match[1] or match[2]) for match in _SOURCE.finditer(content))
+            self._mentions += (_Mention(path, name, is_src=True) for name in names)
+        for match in _ENV_LOOKUP.finditer(content):
+            name = match[1].decode()
+            if name not in self._credentials and not _names_password(content, match.start()):
+                inputs.environ().get(name)  # reading the variable records it
 
-    def _add_file(self, path: str) -> None:
-        size = inputs.stat(path).st_size
-        if f"{CONTENT} {path}" in self._records or size > min(MAX_FILE, self._room):
-            return
-        with suppress(OSError):
-            if os.path.realpath(path) not in self._left_out:
-                with inputs.open_on_disk(path) as file:
-                    content = file.read()
-                if b"PRIVATE KEY-----" not in content[:64]:
-                    self._records[f"{CONTENT} {path}"] = content
-                    self._room -= size
 
-    def add_variables(self) -> None:
-        """Add the environment variables that the recorded files look up by a literal name."""
-        environ = inputs.environ()
-        for _, content in records_of(self._records, CONTENT):
-            if not isinstance(content, bytes):
-                continue
-            for match in _ENV_LOOKUP.finditer(content):
-                name = match[1].decode()
-                if name not in self._credentials and not _names_password(content, match.start()):
-                    environ.get(name)  # reading the variable records it
+def source_paths(task: Task, args: ModuleOptions, basedir: str) -> Iterator[str]:
+    """Yield the paths at which `task` may find the files that its `args` name.
+
+    For a templated name such as `conf/{{ x }}.j2`, yield the whole directory that is known (here, `conf/`).
+    """
+    traits = traits_of(task.resolved_action)
+    directories = [task.role.path] if task.role else []
+    directories.append(os.path.dirname(task.origin.path))
+    subdirectory = "tasks" if traits.statement else traits.subdir  # a statement is an include, for example
+    for name in _file_names(task, args):
+        yield from candidates(directories, basedir, subdirectory, name)
+    if source := plugin_source(task, args, basedir):
+        yield source
 
 
 def _names_password(content: bytes, position: int) -> bool:
@@ -166,17 +141,30 @@ def _names_password(content: bytes, position: int) -> bool:
 
 
 def _looked_up(content: bytes) -> Iterator[str]:
-    """Yield the file names in lookups, and in a template's `include`."""
+    """Yield the file names in lookups, and in a template's `include`. A computed one may be any, `*`."""
     for match in _FILE_LOOKUP.finditer(content):
         if not _names_password(content, match.start()):
             for name in _QUOTED.findall(match[1] or match[2]):
                 yield os.fsdecode(name).lstrip("/")  # as in `playbook_dir ~ '/conf'`
+            if _COMPUTED.search(match[1] or match[2]):
+                yield "*"
+
+
+def _known_part(name: str) -> str:
+    """Return `name`, or the directory that is known of a template or pattern. That is `.` if none is."""
+    known, *unknown = re.split(r"[{*?\[]", _OWN_DIRECTORY.sub("", name), maxsplit=1)
+    return os.path.normpath(os.path.dirname(known) if unknown else known)
+
+
+def _in_folders(name: str, directories: Sequence[str], folders: Iterable[str]) -> list[str]:
+    """Return the paths of a relative `name` in `folders` such as `files`. An unknown name may be any file there."""
+    relative = _known_part(name)
+    return [path for folder in folders for path in _existing(os.path.join(folder, relative), directories)]
 
 
 def _existing(name: str, directories: Iterable[str]) -> list[str]:
-    """Return the paths of a relative `name` in `directories`. For a template or pattern, use its known directory."""
-    known, *unknown = re.split(r"[{*?\[]", _OWN_DIRECTORY.sub("", name), maxsplit=1)
-    relative = os.path.normpath(os.path.dirname(known) if unknown else known)
+    """Return the paths of the known part of a relative `name` in `directories`."""
+    relative = _known_part(name)
     if relative.startswith(("/", "~")) or os.path.basename(relative) in (".", ".."):
         return []
     paths = (os.path.normpath(os.path.join(directory, relative)) for directory in directories)

@@ -15,7 +15,6 @@ import json
 import os
 import re
 import shlex
-import subprocess
 import time
 from contextlib import contextmanager, suppress
 from enum import Enum, auto
@@ -23,6 +22,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source import inputs
+from pyplay.base.source.git import git_output
 from pyplay.base.source.project_roots import project_root
 
 if TYPE_CHECKING:
@@ -188,7 +188,4 @@ class OwnWrites:
         return not self._is_ignored(path) and self._ask_git("ls-files", "--error-unmatch", "--", path)
 
     def _ask_git(self, *words: str) -> bool:
-        argv = ["git", "-C", self._directories[0], *words]
-        with suppress(OSError):
-            return self._has_git and subprocess.run(argv, capture_output=True, check=False).returncode == 0
-        return False
+        return self._has_git and git_output(self._directories[0], *words) is not None

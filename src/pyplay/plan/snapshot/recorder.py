@@ -58,8 +58,6 @@ _MAX_EAGER_BYTES = 1 << 20
 class Recorder(SnapshotView):
     """Records what is read from now on."""
 
-    reads_revision = False
-
     def __init__(self) -> None:
         began = dt.datetime.now().astimezone()
         self.blank = Snapshot(directory=os.getcwd(), began=began, records={}, seed=os.urandom(32).hex())

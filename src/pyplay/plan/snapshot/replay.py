@@ -9,8 +9,8 @@ These reads are not replayed:
 - credentials, which are read under the replay key `LIVE`;
 - the environment inside a lookup that has no recorded result, which runs under `NESTED`.
 
-A rollback replays a revision, while the checkout holds a newer one. So it reads a path that the revision lacks only if
-that has not changed since.
+A file of which the snapshot has only a digest is read from the checkout, or for a revision from git. A rollback replays
+a revision, while the checkout holds a newer one. So it reads any other path only if that has not changed since.
 """
 
 # ruff: noqa: PTH110, PTH112, PTH113, PTH116, PTH118, PTH119, PTH120, PTH208  # paths stay as users wrote them
@@ -22,11 +22,14 @@ import hashlib
 import os
 import time
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
+from pyplay.base.source.git import git_output
 from pyplay.plan.model.snapshot import (
+    COMMIT,
     CONTENT,
     LISTING,
     OF_PATHS,
@@ -37,18 +40,21 @@ from pyplay.plan.model.snapshot import (
     Failure,
     LargeFile,
     Snapshot,
+    SourceFile,
     file_digest,
     records_of,
 )
 from pyplay.plan.snapshot.own_writes import Author, OwnWrites
+from pyplay.plan.snapshot.recorder import MAX_FILE
 from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.view import SnapshotView
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Iterable, Iterator, Mapping
 
 _HOW_TO_CONTINUE = "after an edit, apply again; if a command writes the file, name it there, or make git ignore it"
 _ABSENT = Failure(errno.ENOENT)
+_VARIABLE_FOLDERS = frozenset({"group_vars", "host_vars"})
 
 
 class _Fingerprint(NamedTuple):
@@ -66,23 +72,29 @@ class Replay(SnapshotView):
     `changed` has the author of each changed path that was read. If that is unknown, the path is *disputed*: the reader
     has got the plan's copy, but its host must stop.
 
-    For a large file, the snapshot holds only a digest. Raises AuthorError if such a file has changed.
+    For a large file that the plan has read, the snapshot holds only a digest. Raises AuthorError if that has changed.
     """
 
     def __init__(self, snapshot: Snapshot, task_log: str = "") -> None:
         super().__init__(snapshot)
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns = int(snapshot.began.timestamp() * 1e9)
-        self._supplied = {os.path.join(place, ""): since for place, since in records_of(self.records, SUPPLIED)}
+        self._supplied = {os.path.join(place, ""): since for place, since in records_of(snapshot.records, SUPPLIED)}
+        self._commits = list(records_of(snapshot.records, COMMIT))
         self._started_ns = time.time_ns()
         self.own_writes = OwnWrites(task_log, snapshot) if task_log else None
         self.changed: dict[str, Author] = {}
+        # The sources that the plan has not read and a revision does not keep, and those that the apply has read.
+        unkept = (path for path, source in snapshot.sources.items() if source.digest and not source.is_small)
+        self._unread = {path for path in unkept if f"{CONTENT} {path}" not in snapshot.records}
+        self._read: list[str] = []
+        self._reported = 0
         self._authors: dict[tuple[str, _Fingerprint], Author] = {}
         # Note how the paths look before the first task, to tell the apply's own changes from earlier ones.
         watched = self.records if task_log else {}
         self._fingerprints = {path: _fingerprint(path) for path in dict(records_of(watched, *OF_PATHS))}
         self._names = {path: _names(path) for path, _ in records_of(watched, LISTING)}
-        for path, content in records_of(self.records, CONTENT):
+        for path, content in records_of(snapshot.records, CONTENT):
             if isinstance(content, LargeFile):
                 self._fingerprints[path] = _fingerprint(path)
                 self._check_large_file(path, content.digest)
@@ -102,6 +114,54 @@ class Replay(SnapshotView):
             return self.changed.get(path) is Author.UNKNOWN
         if path and f"{kind} {path}" not in self.records:
             path = os.path.normpath(path)
+        record = self._record(kind, path)
+        if isinstance(record, SourceFile):
+            record = self.records[f"{kind} {path}"] = self._fetched(path, record.digest)
+        if kind == CONTENT and record is not None:
+            self.add_records({path: None})
+        return record
+
+    def _fetched(self, path: str, digest: str) -> bytes:
+        """Return the content of a file of which the snapshot has only the `digest`. Raises like `_unrecorded`."""
+        for content in self._copies(path):
+            if hashlib.sha256(content).hexdigest() == digest:
+                return content
+        if not self._supplied:
+            raise _stale_error(path)
+        if _VARIABLE_FOLDERS.isdisjoint(path.split("/")):
+            raise _newer_error(path)
+        # No run of the revision has read them, so they are for other hosts. Those must not stop a rollback.
+        return Path(path).read_bytes() if os.path.isfile(path) else b""
+
+    def _copies(self, path: str) -> Iterator[bytes]:
+        """Yield the file `path` as the checkout has it, and as the commit of a revision has it."""
+        with suppress(OSError):
+            if os.path.isfile(path) and os.stat(path).st_size <= MAX_FILE:
+                yield Path(path).read_bytes()
+        for top, commit in self._commits:
+            content = git_output(top, "cat-file", "--filters", f"{commit}:{os.path.relpath(path, top)}")
+            yield from () if content is None else (content,)
+
+    def take_records(self) -> Mapping[str, Any] | None:
+        """Return the sources that have been read since the last call, so that a worker can tell the controller."""
+        paths = self._read[self._reported :]
+        self._reported += len(paths)
+        return dict.fromkeys(paths)
+
+    def add_records(self, records: Mapping[str, Any]) -> None:
+        """Note the sources that this process or another has read."""
+        paths = self._unread.intersection(records)
+        self._unread -= paths
+        self._read += paths
+
+    def read_sources(self, is_selected: Callable[[str], bool]) -> Iterator[bytes]:
+        """Yield the contents of the selected files that the apply has read, but its plan has not."""
+        for path in filter(is_selected, self._read):
+            record = self.records[f"{CONTENT} {path}"]
+            with suppress(OSError, AuthorError):  # a later task has replaced the file
+                yield self._fetched(path, record.digest) if isinstance(record, SourceFile) else record
+
+    def _record(self, kind: str, path: str) -> Any:
         record = self.records.get(f"{kind} {path}")
         if record is None:
             return self._unrecorded(kind, path)

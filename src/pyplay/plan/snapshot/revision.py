@@ -9,30 +9,35 @@ on the controller, and files elsewhere on it, such as a certificate that is rene
 
 from __future__ import annotations
 
+import json
 import os
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.plan.model.codec import decode, encode
 from pyplay.plan.model.snapshot import (
+    COMMIT,
     CONTENT,
+    LISTING,
     OF_PATHS,
     OUTPUT,
-    STAT,
     SUPPLIED,
     VARIABLE,
-    FileStatus,
+    Failure,
     LargeFile,
     Snapshot,
+    file_digest,
     records_of,
 )
 from pyplay.plan.model.steps import CONTROLLER, Verdict
 from pyplay.plan.snapshot.recorder import Recorder
 from pyplay.plan.snapshot.replay import Replay
 from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
+from pyplay.plan.snapshot.source_packs import packs_of, sources_in
 from pyplay.plan.snapshot.supplied import inputs_digest
 from pyplay.remote.module_utils.options import to_bool
 from pyplay.run.request import RunRequest
@@ -40,12 +45,17 @@ from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.fetch import local_path
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Collection, Iterator, Mapping
 
+    from pyplay.ledger.revisions import StoredRevision
+    from pyplay.plan.model.checkout import Checkout
     from pyplay.plan.model.records import Proposal
     from pyplay.plan.model.steps import Step
     from pyplay.run.project import Project
 
+PACK = "pack"
+"""The kind of stored file that holds `sources`."""
+_LONG_LISTING = 256
 _DECIDING = ("connection", "user", "become", "become_user", "become_method", "force_handlers")
 """With the playbooks, the inventory and `-e`, these options tell one revision from another."""
 _FILE_OPTIONS = ("private_key", "connection_password_file", "become_password_file", "vault_password_file", "vault_id")
@@ -63,9 +73,9 @@ class Revision(NamedTuple):
     top: str
 
     @classmethod
-    def of(cls, proposal: Proposal, project: Project, root: str) -> Revision:
-        """Return the revision from which `proposal` was made."""
-        snapshot = proposal.snapshot
+    def of(cls, proposal: Proposal, project: Project, checkout: Checkout) -> Revision:
+        """Return the revision from which `proposal` was made in `checkout`."""
+        snapshot, root = proposal.snapshot, checkout.root
         top = next((str(each) for each in (Path(root), *Path(root).parents) if os.path.lexists(each / ".git")), root)
         named = (
             *(base for files in project.inventory.vars_files for base in _vars_directories(files.basedir)),
@@ -80,26 +90,34 @@ class Revision(NamedTuple):
         prefixes = tuple(os.path.join(place, "") for place in places)
         outputs = _outputs(proposal)
 
+        def is_in_project(path: str) -> bool:
+            return f"{path}/".startswith(prefixes) and path not in outputs
+
         def is_supplied(key: str) -> bool:
             kind, _, subject = key.partition(" ")
             if kind in OF_PATHS:
-                path = os.path.normpath(subject)
-                return f"{path}/".startswith(prefixes) and path not in outputs
+                return is_in_project(os.path.normpath(subject))
             return kind == "prompt" or (kind == VARIABLE and subject != "HOME")
 
         records = {key: record for key, record in snapshot.records.items() if is_supplied(key)}
         records |= {f"{OUTPUT} {path}": None for path in outputs if path.startswith(prefixes)}
         records |= {f"{SUPPLIED} {place}": int(snapshot.began.timestamp() * 1e9) for place in places}
+        records |= {f"{COMMIT} {top}": checkout.commit} if checkout.commit else {}
+        sources = {
+            path: source if source.is_small or source.content is None else source._replace(content=None)
+            for path, source in snapshot.sources.items()
+            if is_in_project(path)
+        }
         given = RunRequest.of(proposal.options).options()
         options = {name: given[name] for name in _OPTIONS}
-        return cls(options, replace(snapshot, records=records, secrets=(), seed=""), root, top)
+        return cls(options, replace(snapshot, records=records, sources=sources, secrets=(), seed=""), root, top)
 
     def identity(self, proposal: Proposal) -> list[Any]:
         """Return what is equal for equal revisions, in any checkout. It must be stored only as a keyed digest."""
         records = self.snapshot.records
-        statuses = ((path, records.get(f"{STAT} {path}")) for path, _ in records_of(records, CONTENT))
-        programs = (path for path, status in statuses if isinstance(status, FileStatus) and status.st_mode & 0o100)
+        programs = (path for path, each in self.snapshot.sources.items() if each.digest and each.status.st_mode & 0o100)
         return [
+            PACK,  # no apply shares a revision without packs, since that may hold files that git ignores
             inputs_digest(replace(proposal, snapshot=self.snapshot)),
             sorted(os.path.relpath(path, self.root) for path in programs if path.startswith(self.top)),
             sorted((os.path.relpath(path, self.root), str(link)) for path, link in records_of(records, "readlink")),
@@ -109,15 +127,27 @@ class Revision(NamedTuple):
 
     def packed(self) -> tuple[str, dict[str, bytes]]:
         """Return the manifest and the files, for `ledger.revisions`."""
-        files = {key: record for key, record in self.snapshot.records.items() if isinstance(record, bytes)}
-        others = {key: record for key, record in self.snapshot.records.items() if key not in files}
-        return encode(tuple(self._replace(snapshot=replace(self.snapshot, records=others)))), files
+        records = self.snapshot.records
+        files = {key: record for key, record in records.items() if isinstance(record, bytes)}
+        for path, names in records_of(records, LISTING):
+            if not isinstance(names, Failure) and len(names) > _LONG_LISTING:  # revisions share it then
+                files[f"{LISTING} {path}"] = json.dumps(names).encode()
+        others = {key: record for key, record in records.items() if key not in files}
+        files |= {f"{PACK} {number}": pack for number, pack in enumerate(packs_of(self.snapshot.sources, self.top))}
+        return encode(tuple(self._replace(snapshot=replace(self.snapshot, records=others, sources={})))), files
 
     @classmethod
-    def unpacked(cls, manifest: str, files: Mapping[str, bytes]) -> Revision:
-        """Return the revision that was `packed`."""
-        options, snapshot, root, top = decode(manifest)
-        return cls(options, replace(snapshot, records={**snapshot.records, **files}), root, top)
+    def unpacked(cls, stored: StoredRevision) -> Revision:
+        """Return the revision that was `packed`, with the files that its runs have read since."""
+        options, snapshot, root, top = decode(stored.manifest)
+        records = dict(snapshot.records)
+        records |= {f"{CONTENT} {path}": content for path, content in records_of(stored.files, CONTENT)}
+        records |= {f"{LISTING} {path}": json.loads(names) for path, names in records_of(stored.files, LISTING)}
+        sources = sources_in((pack for _, pack in records_of(stored.files, PACK)), top, snapshot.began.timestamp())
+        for path, source in sources.items():
+            if source.digest in stored.contents:
+                records.setdefault(f"{CONTENT} {path}", stored.contents[source.digest])
+        return cls(options, replace(snapshot, records=records, sources=sources), root, top)
 
     def moved_to(self, root: str) -> Revision:
         """Return the revision as if it had been checked out with its project at `root`."""
@@ -149,24 +179,30 @@ class Revision(NamedTuple):
             if kind == SUPPLIED and moved(subject) != subject:  # the age of another checkout's files proves nothing
                 records[f"{kind} {moved(subject)}"] = 0
         projects, roles = tuple(map(moved, old.projects)), tuple(map(moved, old.roles))
-        snapshot = replace(old, directory=moved(old.directory), records=records, projects=projects, roles=roles)
+        sources = {moved(path): source for path, source in old.sources.items()}
+        snapshot = replace(
+            old, directory=moved(old.directory), records=records, sources=sources, projects=projects, roles=roles
+        )
         options = {name: moved_option(each) if name in _PATH_OPTIONS else each for name, each in self.options.items()}
         return Revision(options, snapshot, root, moved(self.top))
 
     @property
     def files(self) -> dict[str, bytes]:
         """The contents of the files in the repository, by path."""
-        contents = records_of(self.snapshot.records, CONTENT)
+        contents = records_of(self.snapshot.all_records(), CONTENT)
         return {path: data for path, data in contents if isinstance(data, bytes) and path.startswith(f"{self.top}/")}
 
     def is_checked_out(self, options: Mapping[str, Any]) -> bool:
         """Whether a plan with `options` gets this revision's files, extra variables and environment."""
         variables = records_of(self.snapshot.records, VARIABLE)
+        digests = (
+            (path, digest) for path, digest in self.snapshot.digests().items() if path.startswith(f"{self.top}/")
+        )
         try:
             return (
                 list(options["extra_vars"]) == list(self.options["extra_vars"])
                 and all(os.environ.get(name) == value for name, value in variables if value is not None)
-                and all(Path(path).read_bytes() == content for path, content in self.files.items())
+                and all(file_digest(path) == digest for path, digest in digests)
             )
         except OSError:
             return False
@@ -211,12 +247,23 @@ class RevisionRecorder(Recorder):
     Raises AuthorError if a file that was too large to store has changed.
     """
 
-    reads_revision = True
-
     def __init__(self, snapshot: Snapshot) -> None:
         super().__init__()
+        self.sources = snapshot.sources
         self._replay = Replay(snapshot)
         self.records.update({key: each for key, each in snapshot.records.items() if not isinstance(each, LargeFile)})
+
+    def lacking_files(self, trees: Collection[str]) -> list[str]:
+        """Return the files at or below the paths `trees` that neither the revision, the checkout nor git has."""
+        lacking: list[str] = []
+        prefixes = tuple(os.path.join(tree, "") for tree in trees)
+        for path, source in self.sources.items():
+            if source.names is None and f"{path}/".startswith(prefixes):
+                try:
+                    self._replay.content(path)
+                except AuthorError, OSError:
+                    lacking.append(path)
+        return lacking
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         return super()._of_path(kind, path, lambda path: self._replay.query_path(function, path))

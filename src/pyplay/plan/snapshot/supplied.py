@@ -7,11 +7,11 @@ get the same digest for one revision.
 from __future__ import annotations
 
 import hashlib
-from pathlib import PurePath
+import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.settings import SETTINGS
-from pyplay.plan.model.snapshot import CLOCK, CONTENT, VARIABLE, LargeFile, records_of
+from pyplay.plan.model.snapshot import CLOCK, CONTENT, VARIABLE, records_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -30,23 +30,20 @@ def inputs_digest(proposal: Proposal) -> str:
 def _inputs(proposal: Proposal) -> Iterator[tuple[Any, ...]]:
     snapshot, basis = proposal.snapshot, proposal.plan.ledger
     records = snapshot.records
-    root = basis.checkout.root if basis and basis.checkout else snapshot.directory
+    root = (basis.checkout.root if basis and basis.checkout else snapshot.directory).rstrip("/") + "/"
 
     def name_of(path: str) -> str:
         """A file outside the project, which may be a temporary one, counts only by its content."""
-        absolute = PurePath(snapshot.directory, path)
-        return str(absolute.relative_to(root)) if absolute.is_relative_to(root) else ""
+        absolute = os.path.normpath(path if path.startswith("/") else f"{snapshot.directory}/{path}")
+        return absolute.removeprefix(root) if absolute.startswith(root) else ""
 
     # The snapshot also has files that were not used, so the options that choose among them count, too.
     extra_vars = ["@" + name_of(text[1:]) if text.startswith("@") else text for text in proposal.options["extra_vars"]]
     yield "extra_vars", *extra_vars
     yield "playbooks", *map(name_of, proposal.options["playbooks"])
     yield "sources", *((basis and basis.sources) or ())
-    for path, content in records_of(records, CONTENT):
-        if isinstance(content, bytes):
-            yield CONTENT, name_of(path), hashlib.sha256(content).hexdigest()
-        elif isinstance(content, LargeFile):
-            yield CONTENT, name_of(path), content.digest
+    for path, digest in snapshot.digests().items():
+        yield CONTENT, name_of(path), digest
     of_controller = {"HOME", *(name for row in SETTINGS for name in (row.own_env, *row.env))}
     for name, value in records_of(records, VARIABLE):
         if value is not None and name not in of_controller:

@@ -111,7 +111,7 @@ class SnapshotView(inputs.InputView, ABC):
     def __init__(self, snapshot: Snapshot) -> None:
         self.began = snapshot.began.replace(tzinfo=None)
         self.seed = snapshot.seed
-        self.records = dict(snapshot.records)
+        self.records = snapshot.all_records()
         self._vault: VaultSecrets | None = None
         self._directory = snapshot.directory
         self._replay_key = ReplayKey()  # outside of tasks

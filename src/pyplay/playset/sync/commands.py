@@ -108,7 +108,7 @@ class Commands:
 
     def apply(self) -> JobEnd:
         """Apply the saved plan."""
-        args = ["apply", "--in-playset", self._lock_timeout_option, f"{self.scratch}/plan"]
+        args = ["apply", f"--in-playset={self._snapshot}", self._lock_timeout_option, f"{self.scratch}/plan"]
         return self._on_hosts(args, self._search_paths)
 
     def destroy(self) -> JobEnd:

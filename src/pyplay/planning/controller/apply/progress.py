@@ -20,7 +20,7 @@ from pyplay.run.resume.unfinished import RunProgress, unfinished_hosts
 from pyplay.scheduler.state import Phase
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Sequence
+    from collections.abc import Callable, Collection, Generator, Iterable, Sequence
 
     from pyplay.calls.login_guard import LoginGuard
     from pyplay.calls.worker_session import LastingRun
@@ -42,10 +42,14 @@ if TYPE_CHECKING:
 
 
 class Supplied(NamedTuple):
-    """The `revision` of an ordinary apply, and its `Revision.identity`."""
+    """The `revision` of an ordinary apply, and its `Revision.identity`.
+
+    `read_contents` yields the contents of the revision's files that the plan and the apply have read so far.
+    """
 
     revision: Revision
     identity: Sequence[object]
+    read_contents: Callable[[], Iterable[bytes]]
 
 
 class ApplyProgress(RunProgress):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from typing import TYPE_CHECKING, cast
 
-from pyplay.ledger.revisions import has_revision, save_revision
+from pyplay.ledger.revisions import add_contents, has_revision, save_revision
 from pyplay.ledger.runs import amend
 from pyplay.plan.model.steps import HostStatus
 from pyplay.planning.controller.apply.progress import ApplyFeature, Supplied
@@ -50,12 +50,15 @@ class Revisions(ApplyFeature):
             fields |= {"revision": target.revision, "commit": target.commit, "rolls_back_to": target.name}
             amend(ledger, self.recording.run, **fields)
         elif source is not None:
-            name = ledger.codec.digest([self.recording.stack, source.identity], secret=True)
+            name = self._name_of(source)
             commit = basis.checkout.commit if basis and basis.checkout else ""
             amend(ledger, self.recording.run, revision=name, commit=commit or None, **fields)
             if not has_revision(ledger, name):
                 save_revision(ledger, name, *source.revision.packed())
                 expire_revisions(ledger, self.recording.stack, apply.project.settings.undo_runs)
+
+    def _name_of(self, source: Supplied) -> str:
+        return self.recording.ledger.codec.digest([self.recording.stack, source.identity], secret=True)
 
     def tasks_ended(self) -> None:
         apply, recorder = self.apply, self.recording.recorder
@@ -79,6 +82,8 @@ class Revisions(ApplyFeature):
             share, affected = apply.source.share, apply.source.holding.roles.affected
             returned = sorted(share.unaffected | affected.difference(incomplete, apply.plan.unreached))
             self._tell_status(share.target)
+        else:  # the revision was stored before the tasks ran, or by an apply to other hosts
+            add_contents(self.recording.ledger, self._name_of(apply.source), apply.source.read_contents())
         # A host that was down all along says nothing about the revision.
         unreachable = {host for host in incomplete & hosts.keys() if hosts[host].status is HostStatus.UNREACHABLE}
         succeeded = bool(apply.succeeded or apply.plan.skipped_hosts) and incomplete == unreachable

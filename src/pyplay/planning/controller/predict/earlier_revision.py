@@ -75,7 +75,7 @@ def _run[T](
 ) -> T | None:
     ledger = open_ledger(current)  # the parent's connection cannot be shared
     stored = load_revision(ledger, name)
-    revision = stored and Revision.unpacked(*stored).moved_to(root)
+    revision = stored and Revision.unpacked(stored).moved_to(root)
     if not revision or _is_current(revision, current.request.options()):
         return None
     os.chdir(revision.snapshot.directory)
@@ -92,7 +92,7 @@ def _run[T](
 
 def _is_current(revision: Revision, options: dict[str, Any]) -> bool:
     """Whether a plan with `options` reads what `revision` has, and finds no file that has been added since."""
-    records = revision.snapshot.records
+    records = revision.snapshot.all_records()
     absent = (path for path, status in records_of(records, STAT) if isinstance(status, Failure))
     listings = ((path, names) for path, names in records_of(records, LISTING) if not isinstance(names, Failure))
     with suppress(OSError):
