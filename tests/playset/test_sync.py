@@ -4,13 +4,19 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import socket
+import subprocess
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from playset_site import INVENTORY, answering, numbered, read_until
 from postgres import server
+
+from pyplay.ledger.documents import REVISION
+from pyplay.ledger.revisions import load_revision
 
 RINGS = {"rolling": [{"match": {"n": 1}}, {"match": {"n": 2}}], "deletion_order": "reverse"}
 COPY = "{name: Write, copy: {dest: '{{ out }}/file{{ n }}', content: '%s'}}"
@@ -56,6 +62,27 @@ def test_a_bad_revision_is_degraded_and_rolled_back(site):
     assert "shop: generate:" in site.run("playset sync", 1)
     assert files() == ["good {{ 6 * 7 }} h1 2"]
     assert site.status(code=1)["app-1"]["hosts"] == {"h1": "ok"}
+
+
+@pytest.mark.long
+def test_the_ledger_has_only_the_ignored_files_that_an_apply_has_read(site):
+    site.write({"app/site.yml": playbook(COPY % '{{ lookup("file", "read.key") }}'), ".gitignore": "*.key"})
+    site.write({"app/read.key": "first", "app/unread.key": "canary"})
+    subprocess.run(["git", "init", "-q"], check=True)
+    define(site, numbered(1))
+    site.run("playset sync")
+    site.write({"app/read.key": "second"})
+    site.run("playset sync")
+    with patch.dict(os.environ, site.environ), site.open() as project:
+        revisions = [load_revision(project.ledger, each.name) for each in project.ledger.documents(REVISION)]
+    stored = {content for revision in revisions for content in revision.contents.values()}
+    assert stored - {Path("app/site.yml").read_bytes()} == {b"first", b"second"}
+    shutil.rmtree(".pyplay/playsets")  # as in another checkout
+    Path("app/unread.key").unlink()
+    site.run("playset rollback")
+    site.write({"app/unread.key": "canary"})
+    assert "rolled back: app-1" in site.run("playset sync")
+    assert files() == ["first"]
 
 
 @pytest.mark.long

@@ -239,8 +239,8 @@ def test_equal_files_are_stored_once_and_old_revisions_expire(pyplay):
             return database.execute("SELECT count(*) FROM pyplay_blobs WHERE digest LIKE 'revision %'").fetchone()[0]
 
     pyplay.write({"site.yml": "- {hosts: localhost, gather_facts: false, tasks: []}"})
-    assert [apply(0), apply(0), apply(1)] == [2, 2, 3]  # the playbook, and an index for each revision
-    assert max(map(apply, range(2, KEPT_REVISIONS + 1))) == KEPT_REVISIONS + 1
+    assert [apply(0), apply(0), apply(1)] == [3, 3, 4]  # the playbook, a pack, and an index for each revision
+    assert max(map(apply, range(2, KEPT_REVISIONS + 1))) == KEPT_REVISIONS + 2
     first = re.findall(r"\d{8}-\d{6}-\w+", pyplay("runs", "applied").out)[0]
     assert "has expired" in pyplay(*ROLLBACK, first).err
 

@@ -242,7 +242,7 @@ def revision_of(ledger: Ledger, run: RunRecord) -> Revision:
     """Return the revision of `run`. Raises OptionsError if the ledger does not have it."""
     if stored := run.revision and load_revision(ledger, run.revision):
         return Revision.unpacked(stored)
-    cause = "has expired, or is encrypted with another key" if run.revision else "was not stored"
+    cause = "has expired, was purged, or is encrypted with another key" if run.revision else "was not stored"
     hint = "check that version out, and apply it with --prune; for a playset, use `pyplay playset rollback`"
     raise OptionsError.of("no-revision", f"the revision of run {run.name} {cause}", help=hint)
 
