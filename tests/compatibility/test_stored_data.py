@@ -115,6 +115,30 @@ def test_undo_restores_former_contents(ledger) -> None:
     assert not (ledger.root / "host/app").exists()
 
 
+def test_undo_works_after_a_rekey(ledger) -> None:
+    ledger.run("site", "ledger", "rekey", "--new-key-file", "../new.key")
+    key = ledger.read("new.key").strip()
+    assert "was rekeyed" in ledger.run("site", "apply", "site.yml", "-e", "port=81", "--auto-approve", code=1)
+    ledger.run("site", "drift", PYPLAY_KEY=key)
+    ledger.run("site", "undo", "last", "--auto-approve", PYPLAY_KEY=key)
+    assert (ledger.read("host/motd"), ledger.read("host/hosts")) == ("original\n", "localhost\n")
+
+
+def test_destroy_works_after_a_purge(data) -> None:
+    data.run("site", "ledger", "purge", "--auto-approve")
+    data.run("site", "drift")
+    data.run("site", "destroy", "site.yml", "--auto-approve")
+    assert (data.read("host/motd"), data.read("host/hosts")) == ("original\n", "localhost\n")
+
+
+def test_a_rollout_continues_after_a_rekey(data) -> None:
+    data.run("fleet", "ledger", "rekey", "--new-key-file", "../new.key")
+    key = data.read("new.key").strip()
+    data.run("fleet", "playset", "promote", PYPLAY_KEY=key)
+    data.run("fleet", "playset", "sync", PYPLAY_KEY=key)
+    assert data.read("host/shop-prod") == "r1"
+
+
 @pytest.mark.parametrize("release", RELEASES[RELEASES.index("0.10.0") :])
 def test_a_rollback_returns_to_a_stored_revision(release, tmp_path) -> None:
     data = StoredData.unpacked(release, tmp_path)

@@ -9,10 +9,13 @@ from typing import TYPE_CHECKING
 import pytest
 from ledger_rows import ledger_at
 from postgres import server
+from secret_site import SecretSite
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
+
+    from command_line import CommandLine
 
     from pyplay.ledger.store.sql import Ledger
 
@@ -35,3 +38,8 @@ def local(tmp_path: Path) -> Iterator[Ledger]:
     """A ledger on SQLite alone, for rules that do not depend on the database."""
     with closing(ledger_at(tmp_path / "ledger.db")) as opened:
         yield opened
+
+
+@pytest.fixture(params=["sqlite", "postgres"])
+def site(request: pytest.FixtureRequest, pyplay: CommandLine) -> SecretSite:
+    return SecretSite(pyplay, "" if request.param == "sqlite" else request.getfixturevalue("postgres"))

@@ -33,6 +33,7 @@ WITHOUT_HOSTS = {
     documents.TASKS,
     documents.REVISION,
     documents.KEY,
+    documents.REKEYED,
     documents.SECRETS,
 }
 APPLY = ("apply", "site.yml", "--auto-approve")

@@ -30,6 +30,10 @@ class DecryptionError(Exception):
     """Encrypted data was altered, or was encrypted with another key or label."""
 
 
+class _KeyFileError(AuthorError):
+    """A key file cannot be read or created."""
+
+
 class Key:
     """A secret key. Callers use `derive` to get a separate key for each purpose."""
 
@@ -64,6 +68,14 @@ class Key:
         except (InvalidTag, ValueError) as error:
             raise DecryptionError from error
 
+    def wrap(self, key: Key) -> bytes:
+        """Return another `key` in encrypted form."""
+        return self.encrypt(key._material, "key")
+
+    def unwrap(self, wrapped: bytes) -> Key:
+        """Return the key that `wrap` was given. Raises DecryptionError."""
+        return Key(self.decrypt(wrapped, "key"))
+
     def _cipher(self) -> AESGCM:
         from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # signing works without it
 
@@ -92,6 +104,14 @@ def ensure_key(environ: Mapping[str, str]) -> Key:
     return find_key(environ) or _create(key_path(environ))
 
 
+def ensure_key_file(path: Path) -> Key:
+    """Return the key in the file `path`, which is created if it is missing. Raises AuthorError."""
+    try:
+        return _read(path) if os.path.lexists(path) else _create(path)
+    except _KeyFileError as error:  # its advice is about the user's own key
+        raise AuthorError.of("key", error.diagnostics[0].message, help="name another file") from error
+
+
 def _create(path: Path) -> Key:
     import tempfile  # noqa: PLC0415  # slow to load, and needed once
 
@@ -103,9 +123,19 @@ def _create(path: Path) -> Key:
             os.fsync(file.fileno())
             with suppress(FileExistsError):  # another process created the file first, so use its key
                 os.link(file.name, path)
+        _sync_directory(path.parent)
     except OSError as error:
         raise _key_file_error(path, error) from error
     return _read(path)
+
+
+def _sync_directory(path: Path) -> None:
+    with suppress(OSError):  # not every file system can do this
+        descriptor = os.open(path, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)
 
 
 def _read(path: Path) -> Key:
@@ -129,4 +159,4 @@ def _parse_key(text: bytes, source: str) -> Key:
 
 def _key_file_error(path: Path, error: OSError) -> AuthorError:
     hint = f"name another file in {KEY_FILE_VARIABLE}, or put the key in {KEY_VARIABLE}"
-    return AuthorError.of("key", f"cannot use the key file {path}: {error.strerror}", help=hint)
+    return _KeyFileError.of("key", f"cannot use the key file {path}: {error.strerror}", help=hint)

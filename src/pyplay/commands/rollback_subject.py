@@ -48,6 +48,7 @@ def find_subject(
     if name:
         run, runs = _named(ledger, settings, own, name)
         subject = runs_after(ledger, runs, run)
+        _refuse_if_purged(subject)
         tasks = {(each.host, each.address) for each in regular_changes(run.name, subject.hosts)}
         tasks.update(
             (claim.host, claim.address) for claim in subject.changes_of(run).undone if run.undone_hosts or run.undone
@@ -60,6 +61,7 @@ def find_subject(
         raise OptionsError.of("unknown-run", "the ledger has no apply of this project", help=hint)
     if (subject := newest_release(ledger, runs)) is None:
         raise no_revision(runs[-1])
+    _refuse_if_purged(subject)
     _refuse_if_nothing_changed(ledger, subject, own)
     _refuse_after_regular_run(subject)
     return subject, set()
@@ -98,6 +100,12 @@ def _last_applied(ledger: Ledger, settings: Settings, own: RunRequest) -> Sequen
         last = ((runs, runs[-1]) for runs in stacks)
         stacks = [runs for runs, run in last if not is_other_project(settings, own, run.project or "", run.directory)]
     return max(stacks, key=lambda runs: runs[-1].name) if stacks else ()
+
+
+def _refuse_if_purged(subject: Subject) -> None:
+    if purged := [run.name for run in subject.taken_runs if run.purged and run.trimmed]:
+        message = f"cannot roll back {join_names(purged)}: `pyplay ledger purge` has deleted the undo data"
+        raise OptionsError.of("no-revision", message, help="check the earlier version out, and apply it with --prune")
 
 
 def _refuse_if_nothing_changed(ledger: Ledger, subject: Subject, own: RunRequest) -> None:

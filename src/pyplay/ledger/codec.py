@@ -57,17 +57,28 @@ def portable_arguments(args: ModuleOptions) -> dict[str, Any]:
     return {name: value for name, value in args.items() if name not in dropped}
 
 
+def is_arguments(blob: bytes) -> bool:
+    """Whether `blob` is the plain JSON of `RowCodec.arguments`."""
+    return blob.startswith(b"[{") and blob.isascii()
+
+
+def split_content(blob: bytes) -> tuple[bytes, bytes]:
+    """Return the unencrypted start of a blob from `RowCodec.content`, which may be empty, and the encrypted rest."""
+    length = blob.find(b"\n") + 1 if blob.startswith(_IN_CLEAR) else 0
+    return blob[:length], blob[length:]
+
+
 class RowCodec:
     """Encodes and decodes rows. `key` is not used until a secret value or a keyed digest is needed."""
 
     def __init__(self, key: LedgerKey) -> None:
-        self._key = key
+        self.key = key
 
     def digest(self, value: Any, *, secret: bool) -> str:
         """Return the digest of a JSON value. If `secret` is true, it is an HMAC, so that guesses cannot be tested."""
         data = dumps(value).encode()
         if secret:
-            return self._key.digest(data)[:32]
+            return self.key.digest(data)[:32]
         return hashlib.sha256(data).hexdigest()[:32]
 
     def item_digest(self, key: str) -> str:
@@ -82,10 +93,10 @@ class RowCodec:
 
     @cached_property
     def _short_hasher(self) -> hashlib.blake2b:
-        return hashlib.blake2b(digest_size=10, key=bytes.fromhex(self._key.digest(b"short digests")))
+        return hashlib.blake2b(digest_size=10, key=bytes.fromhex(self.key.digest(b"short digests")))
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return type(self), (self._key,)  # a hasher cannot be pickled
+        return type(self), (self.key,)  # a hasher cannot be pickled
 
     def arguments(self, arguments: ModuleOptions, secret: Collection[str]) -> tuple[str, bytes]:
         """Return the digest and the blob for a call's arguments. The arguments named in `secret` are encrypted."""
@@ -114,30 +125,26 @@ class RowCodec:
         head = b""
         if in_clear:
             head = _IN_CLEAR + in_clear + b"\n"
-        return self.content_digest(head + data), head + self._key.encrypt(zlib.compress(data))
+        return self.content_digest(head + data), head + self.key.encrypt(zlib.compress(data))
 
     def content_digest(self, data: bytes) -> str:
         """Return the same digest as the method `content`, without building the blob."""
-        return self._key.digest(b"content\0" + data)[:32]
+        return self.key.digest(b"content\0" + data)[:32]
 
     def read_content(self, blob: bytes) -> bytes | None:
         """Return a blob's content.
 
         If the blob was encrypted with another key, return its unencrypted line instead, or None if it has no such line.
         """
-        in_clear = None
-        if blob.startswith(_IN_CLEAR):
-            in_clear, _, blob = blob.removeprefix(_IN_CLEAR).partition(b"\n")
-        packed = self._key.decrypt(blob)
+        head, encrypted = split_content(blob)
+        packed = self.key.decrypt(encrypted)
         if packed is None:
-            return in_clear
+            return head.removeprefix(_IN_CLEAR).removesuffix(b"\n") or None
         return zlib.decompress(packed)
 
     def can_decrypt(self, blob: bytes) -> bool:
         """Whether a blob from `content` was encrypted with this key."""
-        if blob.startswith(_IN_CLEAR):
-            _, _, blob = blob.partition(b"\n")
-        return self._key.decrypt(blob) is not None
+        return self.key.decrypt(split_content(blob)[1]) is not None
 
     def entry(self, entry: LedgerEntry) -> tuple[str, dict[str, Any]]:
         """Return the name under which `entry` is stored within its scope and kind, and its body.
@@ -281,11 +288,11 @@ class RowCodec:
         """Return the JSON value `value` as encrypted text."""
         if isinstance(value, Unreadable):
             return value.sealed
-        return base64.b64encode(self._key.encrypt(dumps(value).encode())).decode()
+        return base64.b64encode(self.key.encrypt(dumps(value).encode())).decode()
 
     def decrypt(self, encrypted: str) -> Any:
         """Return one encrypted value of a body, or `Unreadable`."""
-        data = self._key.decrypt(base64.b64decode(encrypted))
+        data = self.key.decrypt(base64.b64decode(encrypted))
         return Unreadable(encrypted) if data is None else json.loads(data)
 
 

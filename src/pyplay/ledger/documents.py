@@ -14,7 +14,7 @@ from pyplay.base.state import timed_name
 from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.locks import now, process_name
-from pyplay.ledger.model import HOST_KIND, INTENT_KIND, Document
+from pyplay.ledger.model import HOST_KIND, INTENT_KIND, REKEYED_KIND, Document
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -72,6 +72,9 @@ See `recording.controller.applied_actions`.
 
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""
+
+REKEYED = REKEYED_KIND
+"""One document per key that `ledger rekey` has introduced or replaced, named by its fingerprint. See `ledger.key`."""
 
 SECRETS = "secrets"
 """One document, with a keyed digest of each secret that a run has known. See `pyplay.ledger.old_secrets`."""

@@ -39,6 +39,12 @@ class LockedError(LedgerError):
     """Another process holds a lock."""
 
 
+def rekeyed_error(workspace: str, replacement: str) -> LedgerError:
+    """Return the error for a key that has a `LedgerKey.replacement`."""
+    message = f"the ledger's workspace {workspace} was rekeyed {replacement}, and no longer accepts this key"
+    return LedgerError.of("ledger-key", message, help="provide the new key in PYPLAY_KEY or PYPLAY_KEY_FILE")
+
+
 def abridged(names: list[str]) -> str:
     """Return the first three of `names` for a message, and how many more there are."""
     shown = ", ".join(sorted(names)[:3])

@@ -58,11 +58,11 @@ def intent_of(ledger: Ledger, report: Report, run: str, transaction: Transaction
 
 def read(ledger: Ledger, document: Document) -> list[ChangeRecord]:
     """Return the intents of a document."""
-    newest_first = [document.body or [], *_earlier_pages(ledger, document).values()]
+    newest_first = [document.body or [], *earlier_pages(ledger, document).values()]
     return [ledger.codec.read_change(body) for page in reversed(newest_first) for body in page]
 
 
-def _earlier_pages(ledger: Ledger, document: Document) -> dict[str, list[Any]]:
+def earlier_pages(ledger: Ledger, document: Document) -> dict[str, list[Any]]:
     """Return the pages that were moved out of `document`, newest first, by the digest of their blobs."""
     pages: dict[str, list[Any]] = {}
     page: list[Any] = document.body or []
@@ -74,7 +74,7 @@ def _earlier_pages(ledger: Ledger, document: Document) -> dict[str, list[Any]]:
 
 def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], transaction: Transaction) -> None:
     """Add a write to `transaction` that replaces the document's contents with `intents`."""
-    transaction.removed_blobs += _earlier_pages(ledger, document)
+    transaction.removed_blobs += earlier_pages(ledger, document)
     if body := [ledger.codec.change(intent) for intent in intents]:
         transaction.put.append(replace(document, body=body))
     elif document.version:

@@ -1,37 +1,90 @@
-"""The key that encrypts the ledger's secrets. It is never stored in the database."""
+"""The key that encrypts the ledger's secrets. It is never stored in the database.
+
+Keyed digests serve as names and addresses, and cannot be computed again. So a key that has replaced another one
+*inherits* the key of the digests, which its `documents.REKEYED` document holds in encrypted form.
+"""
 
 from __future__ import annotations
 
+from base64 import b64decode, b64encode
 from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.base.user_key import DecryptionError, Key
+from pyplay.ledger.errors import LedgerError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping
+
+    KeyRecords = Mapping[str, Mapping[str, str]]
+
+_DIGEST_KEY = "digest key"
 
 
 class LedgerKey:
-    """Encrypts and signs the ledger's data. The user's key is loaded on first use."""
+    """Encrypts and signs the ledger's data. The user's key is loaded on first use.
 
-    def __init__(self, load: Callable[[], Key]) -> None:
+    `records` returns the bodies of the workspace's `REKEYED` documents, by name.
+    """
+
+    def __init__(self, load: Callable[[], Key], records: Callable[[], KeyRecords] = dict) -> None:
         self._load = load
+        self._records = records
+
+    def with_records(self, records: Callable[[], KeyRecords]) -> LedgerKey:
+        """Return this key for the workspace that has these `records`."""
+        return LedgerKey(self._load, records)
 
     @cached_property
-    def _key(self) -> Key:
+    def cipher_key(self) -> Key:
+        """The key that encrypts."""
         return self._load().derive("ledger")
+
+    @property
+    def is_loaded(self) -> bool:
+        """Whether the key has been used."""
+        return "cipher_key" in vars(self)
+
+    def _record(self) -> Mapping[str, str]:
+        records = self._records()
+        return records.get(self.cipher_key.fingerprint, {}) if records else {}
+
+    @property
+    def has_inherited(self) -> bool:
+        """Whether this key has replaced another one, whose holders can still compute its digests."""
+        return _DIGEST_KEY in self._record()
+
+    @property
+    def replacement(self) -> str:
+        """Who has replaced this key, and when. It is "" if nobody has."""
+        record = self._record()
+        return f"by {record['who']} on {record['replaced']}" if "replaced" in record else ""
+
+    @cached_property
+    def _digest_key(self) -> Key:
+        if not self.has_inherited:
+            return self.cipher_key
+        try:
+            return self.cipher_key.unwrap(b64decode(self._record()[_DIGEST_KEY]))
+        except (DecryptionError, ValueError) as error:
+            hint = "restore a backup with `pyplay ledger push FILE`"
+            raise LedgerError.of("ledger", "the ledger's record of its key is damaged", help=hint) from error
+
+    def record_for(self, successor: LedgerKey) -> dict[str, str]:
+        """Return the record with which `successor` inherits the digests of this key."""
+        return {_DIGEST_KEY: b64encode(successor.cipher_key.wrap(self._digest_key)).decode()}
 
     def digest(self, data: bytes) -> str:
         """Return the HMAC of `data`."""
-        return self._key.digest(data)
+        return self._digest_key.digest(data)
 
     def encrypt(self, data: bytes) -> bytes:
         """Return `data` encrypted and authenticated."""
-        return self._key.encrypt(data)
+        return self.cipher_key.encrypt(data)
 
     def decrypt(self, encrypted: bytes) -> bytes | None:
         """Return the decrypted data, or None if it was encrypted with another key."""
         try:
-            return self._key.decrypt(encrypted)
+            return self.cipher_key.decrypt(encrypted)
         except DecryptionError:
             return None

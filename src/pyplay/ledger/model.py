@@ -68,6 +68,8 @@ INTENT_KIND = "intent"
 """See `documents.INTENT`."""
 HOST_KIND = "host"
 """See `documents.HOST`."""
+REKEYED_KIND = "rekeyed"
+"""See `documents.REKEYED`."""
 WORKSPACE = "*"
 """The name of the lock on a whole workspace. It conflicts with every other lock."""
 

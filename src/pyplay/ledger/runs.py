@@ -38,6 +38,7 @@ class RunRecord:
         partly_undoes: For an undo, the run of which it has left something to do.
         undone: Whether an undo has taken back all that it can.
         trimmed: Whether its change records have been dropped (see `store/trimming.py`).
+        purged: Whether `ledger purge` has deleted its undo data, and its revision unless another run needs that.
         replaced: Whether it has replaced a resource that cannot come back.
         suspects: For an apply that has failed, the `Claim.order` of the orphans whose removal was approved, but which
             are still on the hosts that failed.
@@ -77,6 +78,7 @@ class RunRecord:
     partly_undoes: str | None = None
     undone: bool = False
     trimmed: bool = False
+    purged: bool = False
     replaced: bool = False
     suspects: Sequence[int] = ()
     rollouts: Sequence[Mapping[str, Any]] | None = None

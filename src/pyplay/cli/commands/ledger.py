@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import functools
 import json
+import os
 import shutil
 import sys
 import tempfile
 from contextlib import closing, contextmanager
 from datetime import datetime
 from itertools import chain
+from pathlib import Path
 from typing import IO, TYPE_CHECKING, Any
 
 import click
@@ -45,7 +47,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
-    Subcommand = Callable[..., None]
+    Subcommand = Callable[..., int | None]
 
 _YAML_WIDTH, _YAML_OVERRUN = 120, 20
 _JSON = shared_options.TEXT_OR_JSON
@@ -78,12 +80,12 @@ def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[
 
     def decorate(function: Subcommand) -> object:
         @functools.wraps(function)
-        def run(**params: Any) -> None:
+        def run(**params: Any) -> int | None:
             with opened(params) as (project, ledger):
                 own = {name: params[name] for name in params if name not in REQUEST_FIELDS}
                 if "keys" in own:
                     own["keys"] = [editing.as_stored(ledger, key) for key in own["keys"]]
-                function(project, ledger, **own)
+                return function(project, ledger, **own)
 
         return command.command(name)(o.shared(*options, WORKSPACE, o.VAULT)(run))
 
@@ -254,6 +256,49 @@ def adopt_key(project: Project, ledger: Ledger) -> None:
     _print_line(
         f"The workspace {ledger.workspace} now uses your key; apply each playbook once to re-encrypt its records"
     )
+
+
+_NEW_KEY_FILE = o.option(
+    "--new-key-file", required=True, metavar="FILE", help="The file with the new key; created if it is missing."
+)
+
+
+@_subcommand("rekey", LOCK, [_NEW_KEY_FILE])
+def rekey_workspace(project: Project, ledger: Ledger, *, new_key_file: str) -> None:
+    """Encrypt the workspace and the history with a new key.
+
+    Run this with the current key, which the workspace then no longer accepts. No data is lost. If the command is
+    interrupted, run it again.
+    """
+    from pyplay.recording.edit.rekey import rekey  # noqa: PLC0415  # the other subcommands do not need it
+
+    for line in rekey(project, ledger, Path(os.path.expanduser(new_key_file))):  # noqa: PTH111  # never raises
+        _print_line(line)
+
+
+_RUNS = click.argument("names", nargs=-1, metavar="[RUN]...")
+_PURGE_OPTIONS = (
+    o.option("--keep", type=click.IntRange(1), metavar="N", help="Do not purge the newest N runs of each stack."),
+    o.option("--stack", metavar="NAME", help="Only the runs of this stack."),
+    shared_options.auto_approve(),
+    shared_options.check(),
+)
+
+
+@_subcommand("purge", _PURGE_OPTIONS, LOCK, [_RUNS])
+def purge_history(
+    project: Project, ledger: Ledger, *, names: Sequence[str], keep: int | None, auto_approve: bool
+) -> int:
+    """Permanently delete the revisions and undo data of runs.
+
+    Without a RUN, this deletes all undo data, and all revisions but the newest of each stack. It also deletes what
+    remains of replaced machines, and of stacks that were destroyed or forgotten.
+    """
+    from pyplay.recording.edit.purge import purge  # noqa: PLC0415  # the other subcommands do not need it
+
+    if names and keep:
+        raise click.UsageError("specify either the runs to purge or --keep")
+    return purge(project, ledger, names, keep or 0, auto_approve=auto_approve, show=_print_line)
 
 
 @_subcommand("pull")

@@ -9,5 +9,6 @@ Suppose that an apply writes the first entry of a new project:
    in the meantime, nothing is written, and the caller reads it and tries again.
 4. Many applies later, `trimming` drops this run's change records, and the saved contents that nothing else needs.
 
-`moved` shows a ledger as it will be after the renames in a play's `moved`. `dump` exports and imports a workspace.
+`moved` shows a ledger as it will be after the renames in a play's `moved`. `dump` exports and imports a workspace, and
+`rekeying` encrypts one with another key.
 """

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import time
 from abc import ABC, abstractmethod
@@ -60,6 +61,7 @@ class Database(ABC):
 
     def __init__(self, location: str) -> None:
         self.location = location
+        self.key_rows: tuple[Row, ...] | None = None  # the workspace, name and body of each `REKEYED` document
         self._connection: Any = None
         self._is_busy = False  # in a transaction, or in `repeating`
         self._mutex = ForkSafeLock()
@@ -77,6 +79,16 @@ class Database(ABC):
     def exists(self) -> bool:
         """Whether the database may exist. Queries check this first, so that reading never creates a file."""
         return True
+
+    def key_records(self, workspace: str) -> dict[str, Any]:
+        """Return the bodies of the `REKEYED` documents of `workspace` by name, as they were last read."""
+        if self.key_rows is None and self.exists():
+            with self._connected():  # opening reads them
+                self.key_rows = self.key_rows or ()
+        return {name: json.loads(body) for owner, name, body in self.key_rows or () if owner == workspace}
+
+    def erase_deleted(self) -> None:  # noqa: B027  # a server's files are out of reach
+        """Remove the remains of deleted and overwritten rows from the database's files, if that is possible."""
 
     def query(self, statement: str, *parameters: Any) -> list[Row]:
         """Return the rows that a statement selects."""

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 import base64
 import json
-from itertools import groupby, islice
+from itertools import chain, groupby, islice
 from typing import IO, TYPE_CHECKING, Any
 
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key
-from pyplay.ledger.store.database import ROWS, Statement
+from pyplay.ledger.store.database import ROWS, Row, Statement
 from pyplay.ledger.store.statements import RAISE_VERSION
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 FORMAT = 10
 
-_TABLES = {  # to limit memory use, rows are read in groups with the same value in the first column
+TABLES = {
     "entries": ("scope", "kind", "name", "version", "body"),
     "stacks": ("stack", "scope"),
     "documents": ("kind", "name", "version", "body"),
@@ -34,6 +34,7 @@ _TABLES = {  # to limit memory use, rows are read in groups with the same value 
     "blobs": ("digest", "data"),
 }
 _ROWS_PER_INSERT = 500
+_BATCH_BYTES, _BATCH_GROUPS = 1 << 22, 500
 
 
 def pull(ledger: Ledger, file: IO[str]) -> None:
@@ -41,20 +42,29 @@ def pull(ledger: Ledger, file: IO[str]) -> None:
     count = 0
     with ledger.database.transaction(ledger.workspace):
         file.write(dumps({"pyplay_ledger": FORMAT, "lineage": ledger.lineage(), "serial": ledger.serial()}) + "\n")
-        for table, columns in _TABLES.items():
-            for row in _rows(ledger, table):
+        for table, columns in TABLES.items():
+            for row in chain.from_iterable(row_batches(ledger, table)):
                 line = {name: _to_json(name, value) for name, value in zip(columns, row, strict=True)}
                 file.write(dumps({"table": table, **line}) + "\n")
                 count += 1
     file.write(dumps({"rows": count}) + "\n")
 
 
-def _rows(ledger: Ledger, table: str) -> Iterator[tuple[Any, ...]]:
-    columns = _TABLES[table]
-    query = ledger.database.query
-    source = f"FROM pyplay_{table} WHERE workspace = ?"
-    for (value,) in sorted(query(f"SELECT DISTINCT {columns[0]} {source}", ledger.workspace)):
-        yield from sorted(query(f"SELECT {', '.join(columns)} {source} AND {columns[0]} = ?", ledger.workspace, value))
+def row_batches(ledger: Ledger, table: str) -> Iterator[list[Row]]:
+    """Yield the sorted rows of `table`, in batches that limit memory use. Rows with the same first column share one."""
+    columns, database = TABLES[table], ledger.database
+    sizes = f"SELECT {columns[0]}, sum(length({columns[-1]})) FROM pyplay_{table} WHERE workspace = ? GROUP BY 1"
+    batches: list[list[Row]] = [[]]
+    batch_bytes = 0
+    for value, size in sorted(database.query(sizes, ledger.workspace)):
+        if batch_bytes + size > _BATCH_BYTES or len(batches[-1]) == _BATCH_GROUPS:
+            batches.append([])
+            batch_bytes = 0
+        batches[-1].append((ledger.workspace, value))
+        batch_bytes += size
+    statement = f"SELECT {', '.join(columns)} FROM pyplay_{table} WHERE (workspace, {columns[0]}) IN {ROWS}"
+    for batch in batches:
+        yield sorted(database.select([Statement(statement, rows=batch)])[0])
 
 
 def _to_json(column: str, value: Any) -> Any:
@@ -89,7 +99,7 @@ def push(ledger: Ledger, lines: Iterable[bytes | str], *, force: bool = False) -
             _check_header(ledger, header, force=force)
             database.run(RAISE_VERSION)
             serial = max(header["serial"], ledger.serial() + 1)
-            for table in (*_TABLES, "workspaces"):
+            for table in (*TABLES, "workspaces"):
                 database.run([Statement(f"DELETE FROM pyplay_{table} WHERE workspace = ?", [ledger.workspace])])
             workspace_row = ledger.workspace, header["lineage"], serial
             database.run([Statement("INSERT INTO pyplay_workspaces VALUES (?, ?, ?)", workspace_row)])
@@ -127,7 +137,7 @@ def _validate_rows(ledger: Ledger, rows: Iterable[Any]) -> Iterator[Any]:
 
 
 def _insert(ledger: Ledger, table: str, rows: Iterator[Any]) -> None:
-    columns = _TABLES[table]
+    columns = TABLES[table]
     while chunk := list(islice(rows, _ROWS_PER_INSERT)):
         values = [(ledger.workspace, *(_from_json(name, row[name]) for name in columns)) for row in chunk]
         statement = f"INSERT INTO pyplay_{table} (workspace, {', '.join(columns)}) VALUES {ROWS}"

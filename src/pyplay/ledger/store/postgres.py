@@ -90,7 +90,7 @@ class Postgres(Database):
         self._escapes = TextEscapes()
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return _received, (self.location, self._prefix if self._is_prepared else None)
+        return _received, (self.location, self._prefix if self._is_prepared else None, self.key_rows)
 
     @property
     def shown(self) -> str:
@@ -234,9 +234,11 @@ def _messages(texts: Iterable[str]) -> Iterator[str]:
 
 
 @cache
-def _received(location: str, prefix: str | None) -> Postgres:
+def _received(location: str, prefix: str | None, key_rows: tuple[Row, ...] | None) -> Postgres:
     """Return an unpickled database. A worker may get one for each host, and these share a connection."""
-    return Postgres(location, prefix)
+    database = Postgres(location, prefix)
+    database.key_rows = key_rows
+    return database
 
 
 def _locking_begin(workspace: str | None) -> str:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import HOST_KIND, Document
+from pyplay.ledger.model import HOST_KIND, REKEYED_KIND, Document
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -48,6 +48,12 @@ HOST_RECORD_PARTS = ("steps", "actions", "changed", "trees", "commands", "rebuil
 A reader must not lock older releases out, so these documents are joined when they are read. The first write of a record
 deletes them. A backup's rows are pushed as they are, and so migrate in the same way.
 """
+
+
+_VERSION_AND_KEYS = f"""
+    SELECT version, NULL, NULL, NULL FROM pyplay_schema UNION ALL
+    SELECT 0, workspace, name, body FROM pyplay_documents
+    WHERE kind = '{REKEYED_KIND}' AND workspace IN (SELECT workspace FROM pyplay_workspaces)"""  # noqa: S608  # a constant
 
 
 def stored_kinds(kind: str) -> tuple[str, ...]:
@@ -98,7 +104,10 @@ def is_current(database: Any) -> bool:
 
 
 def _version(database: Any, migrations: Sequence[Sequence[str]]) -> int:
-    version = database.query("SELECT version FROM pyplay_schema")[0][0]
+    """Return the schema's version. The same query refreshes `Database.key_rows`, which thus cost no round trip."""
+    rows = database.query(_VERSION_AND_KEYS)
+    version = max(row[0] for row in rows)
+    database.key_rows = tuple(row[1:] for row in rows if row[1] is not None)
     if version > len(migrations):
         message = (
             f"the ledger {database.shown} has schema version {version}, but this pyplay supports only up to "

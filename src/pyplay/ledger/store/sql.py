@@ -13,12 +13,12 @@ import json
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import asdict
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
-from pyplay.ledger.errors import ConflictError, LedgerError
+from pyplay.ledger.errors import ConflictError, LedgerError, rekeyed_error
 from pyplay.ledger.lock_names import conflicting_locks
 from pyplay.ledger.model import WATCHES, ChangeRecord, Document, Holder, Key, LedgerEntry
 from pyplay.ledger.selection import Entries, Fetched, Selection
@@ -223,7 +223,13 @@ class Ledger:
                 self.database.write(self.workspace, statements, durable=transaction.durable)
             except ConflictError:
                 check_version(self.database)  # a newer release may have upgraded the ledger
+                if self.codec.key.is_loaded and (replacement := self.codec.key.replacement):
+                    raise rekeyed_error(self.workspace, replacement) from None
                 raise
+
+    def write_within(self, transaction: Transaction) -> None:
+        """Like `write`, within a `Database.transaction`."""
+        self.database.run(statements_for(transaction, self.workspace, self.codec))
 
     def lock(self, names: Collection[str], holder: Holder, lease: float) -> Mapping[str, Holder]:
         """Take all the named locks for `lease` seconds, or none of them. Return the conflicting locks, if any."""
@@ -326,7 +332,7 @@ def connect(location: str, workspace: str, key: LedgerKey) -> Ledger:
     """
     scheme, is_url, _ = location.partition("://")
     if not is_url:
-        return Ledger(Sqlite(location), workspace, RowCodec(key))
+        return in_workspace(Sqlite(location), workspace, key)
     if scheme not in ("postgresql", "postgres"):
         hint = "set `ledger_url` to a file path, or to postgresql://USER@HOST/DATABASE"
         raise LedgerError.of("ledger", f"unsupported ledger URL scheme {scheme}://", help=hint)
@@ -335,4 +341,9 @@ def connect(location: str, workspace: str, key: LedgerKey) -> Ledger:
     except ImportError as error:
         hint = f"run {library_command('psycopg[binary]')}"
         raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=hint) from error
-    return Ledger(Postgres(location), workspace, RowCodec(key))
+    return in_workspace(Postgres(location), workspace, key)
+
+
+def in_workspace(database: Database, workspace: str, key: LedgerKey) -> Ledger:
+    """Return a workspace of `database`."""
+    return Ledger(database, workspace, RowCodec(key.with_records(partial(database.key_records, workspace))))

@@ -44,6 +44,14 @@ class Sqlite(Database):
         """Whether the ledger's tables exist."""
         return bool(self.query("SELECT 1 FROM sqlite_master WHERE name = 'pyplay_schema'"))
 
+    def erase_deleted(self) -> None:
+        """Rebuild the file without its free pages, and empty the write-ahead log."""
+        self.execute("VACUUM")
+        [(is_busy, *_)] = self.query("PRAGMA wal_checkpoint(TRUNCATE)")
+        if is_busy:
+            message = f"the files of the ledger {self.shown} still hold deleted data, because a process is reading them"
+            raise LedgerError.of("ledger", message, help="run the command again when that process has ended")
+
     def _connect(self) -> sqlite3.Connection:
         path = Path(self.location).resolve()
         mounts = Path("/proc/self/mounts")

@@ -12,7 +12,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.model import HOST_KIND, INTENT_KIND, Document, LedgerEntry
+from pyplay.ledger.model import HOST_KIND, INTENT_KIND, REKEYED_KIND, Document, LedgerEntry
 from pyplay.ledger.store.database import ROWS, Row, Statement
 from pyplay.ledger.store.schema import HOST_RECORD_PARTS, MIGRATIONS
 
@@ -58,6 +58,7 @@ def statements_for(transaction: Transaction, workspace: str, codec: RowCodec) ->
     blobs = [(workspace, digest, blob) for digest, blob in transaction.blobs.items()]
     return [
         *RAISE_VERSION,
+        *_key_check(workspace, codec),
         Statement(_COUNT_WRITE, (workspace, os.urandom(16).hex())),
         *_entry_statements(transaction, workspace, codec),
         *_document_statements(transaction, workspace),
@@ -67,6 +68,14 @@ def statements_for(transaction: Transaction, workspace: str, codec: RowCodec) ->
         *(Statement(_ADD_BLOBS, rows=[row]) for row in blobs if len(row[-1]) > _SMALL_BLOB_BYTES),
         Statement(_ADD_BLOBS, rows=[row for row in blobs if len(row[-1]) <= _SMALL_BLOB_BYTES]),
     ]
+
+
+def _key_check(workspace: str, codec: RowCodec) -> Iterator[Statement]:
+    """Make it a conflict if the key has been replaced. Not every writer has a lock, so a rekey cannot wait for all."""
+    if codec.key.is_loaded:
+        statement = "SELECT 1 FROM pyplay_documents WHERE workspace = ? AND kind = ? AND name = ? AND body LIKE ?"
+        parameters = workspace, REKEYED_KIND, codec.key.cipher_key.fingerprint, '%"replaced":%'
+        yield Statement(statement, parameters, row_count=0)
 
 
 def _entry_statements(transaction: Transaction, workspace: str, codec: RowCodec) -> Iterator[Statement]:

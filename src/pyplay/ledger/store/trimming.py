@@ -16,19 +16,20 @@ within that transaction. That is safe, because each writer stores a blob togethe
 from __future__ import annotations
 
 import re
+from base64 import b64decode
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.codec import dumps
+from pyplay.base.dataclass import replace
+from pyplay.ledger.codec import is_arguments
 from pyplay.ledger.documents import INTENT, MOVES
 from pyplay.ledger.drift import text_blob
 from pyplay.ledger.locks import locks_of_others
-from pyplay.ledger.model import Transaction, Unreadable
+from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.prefetch import in_groups
 from pyplay.ledger.revisions import BLOB_PREFIX
 from pyplay.ledger.runs import RunRecord, amended, read_runs
 from pyplay.ledger.store.database import ROWS, Statement
-from pyplay.ledger.store.statements import statements_for
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
@@ -67,12 +68,7 @@ def trim(ledger: Ledger, stack: str, keep: int) -> None:
             unused = unused_at_first
         else:  # another process has come in between
             unused = search.unused_blobs({run.name for run in runs})
-        rows = [(ledger.workspace, run.name) for run in runs]
-        deletion = Statement(f"DELETE FROM pyplay_changes WHERE (workspace, run) IN {ROWS}", rows=rows)
-        transaction = Transaction(removed_blobs=unused)
-        for run in runs:
-            transaction.put.append(amended(ledger, run.name, trimmed=True))
-        ledger.database.run([deletion, *statements_for(transaction, ledger.workspace, ledger.codec)])
+        _drop_records(ledger, [run.name for run in runs], unused)
 
     def delete_exclusively() -> None:  # if it is repeated after its commit, it finds nothing to trim
         with ledger.database.transaction(ledger.workspace):
@@ -81,20 +77,45 @@ def trim(ledger: Ledger, stack: str, keep: int) -> None:
     ledger.database.repeating(delete_exclusively)
 
 
+def purge_runs(ledger: Ledger, runs: Collection[str], removals: Transaction) -> bool:
+    """Write `removals`, drop the change records of `runs`, and delete all unused blobs, in one transaction.
+
+    Return whether blobs may have stayed because some are encrypted with another key. Raises LedgerError.
+    """
+    search = _BlobSearch(ledger)
+    with ledger.database.transaction(ledger.workspace, durable=True):
+        marked = [amended(ledger, name, purged=True) for name in runs]
+        ledger.write_within(replace(removals, put=[*removals.put, *marked]))
+        _drop_records(ledger, runs_with_records(ledger).intersection(runs), search.unused_blobs(runs))
+    return bool(search.unreadable_blobs)
+
+
+def _drop_records(ledger: Ledger, runs: Collection[str], unused_blobs: list[str]) -> None:
+    rows = [(ledger.workspace, name) for name in runs]
+    ledger.database.run([Statement(f"DELETE FROM pyplay_changes WHERE (workspace, run) IN {ROWS}", rows=rows)])
+    marked = [amended(ledger, name, trimmed=True) for name in runs]
+    ledger.write_within(Transaction(put=[*marked], removed_blobs=unused_blobs))
+
+
+def runs_with_records(ledger: Ledger) -> set[str]:
+    """Return the names of the runs that have change records."""
+    return _distinct_values(ledger, "changes", "run")
+
+
 def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[RunRecord]:
     """Return the runs of `stack` that still have change records, except the newest `keep`."""
-    with_records = _distinct_values(ledger, "changes", "run")
+    with_records = runs_with_records(ledger)
     if len(with_records) <= keep or _is_locked_by_others(ledger, stack):
         return []
     renamings = ledger.documents(MOVES)
-    runs = [run for run in read_runs(ledger) if run.name in with_records and _present_stack(run, renamings) == stack]
+    runs = [run for run in read_runs(ledger) if run.name in with_records and present_stack(run, renamings) == stack]
     # Runs that have only actions are counted apart, or a nightly command would displace all that can be undone.
     with_changes = [run for run in runs if run.may_have_changed]
     with_only_actions = [run for run in runs if not run.may_have_changed]
     return with_changes[:-keep] + with_only_actions[:-keep]
 
 
-def _present_stack(run: RunRecord, renamings: Iterable[Document]) -> str:
+def present_stack(run: RunRecord, renamings: Iterable[Document]) -> str:
     """Return the name that the stack of `run` has now."""
     moves: list[Move] = []
     for renaming in renamings:
@@ -123,7 +144,7 @@ class _BlobSearch:
         self._ledger = ledger
         self._references: dict[str, set[str]] = {}  # for each blob that has been read, the names that occur in it
         self._argument_blobs: set[str] = set()  # those with the arguments of a module call
-        self._unreadable_blobs: set[str] = set()  # those that are encrypted with another key
+        self.unreadable_blobs: set[str] = set()  # those that are encrypted with another key
 
     def unused_blobs(self, dropped_runs: Collection[str]) -> list[str]:
         """Return the blobs that nothing will refer to once the change records of `dropped_runs` are gone."""
@@ -135,12 +156,12 @@ class _BlobSearch:
                 self._read_blob(name, blob)
 
         in_use: set[str] = set()  # the blobs that are found to be in use, and whose own references are still to follow
-        if self._unreadable_blobs:
+        if self.unreadable_blobs:
             # Their references are unknown. If one is a page of intents (see `intents`), it may refer to any blob.
             if self._ledger.documents(INTENT):
                 return []
             # Otherwise they can refer only to one another and to arguments.
-            in_use = self._unreadable_blobs | self._argument_blobs
+            in_use = self.unreadable_blobs | self._argument_blobs
         for text in self._texts_of_rows(dropped_runs):
             in_use |= unused & self._names_in(text)
         while in_use:
@@ -166,10 +187,10 @@ class _BlobSearch:
         codec = self._ledger.codec
         if codec.can_decrypt(blob):
             blob += b"\n" + (codec.read_content(blob) or b"")  # the blob itself may start with an unencrypted line
-        elif blob.startswith(b"[{") and blob.isascii():  # the plain JSON of `RowCodec.arguments`
+        elif is_arguments(blob):
             self._argument_blobs.add(name)
         else:
-            self._unreadable_blobs.add(name)
+            self.unreadable_blobs.add(name)
         self._references[name] = self._names_in(blob.decode("latin-1"))  # this encoding accepts any bytes
 
     def _names_in(self, text: str) -> set[str]:
@@ -185,7 +206,6 @@ class _BlobSearch:
         for encrypted in _MAY_BE_ENCRYPTED.findall(text):
             if len(encrypted) % 4 != 0:  # it is no base64 after all
                 continue
-            value = codec.decrypt(encrypted)
-            if not isinstance(value, Unreadable):
-                names |= self._names_in(dumps(value))
+            if decrypted := codec.key.decrypt(b64decode(encrypted)):
+                names |= self._names_in(decrypted.decode("latin-1"))
         return names

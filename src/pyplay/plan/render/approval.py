@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.run.console import Console
+    from pyplay.tasks.contract.terminal import Terminal
 
 
 def check_can_ask(playbooks: Sequence[str], hint: str = "") -> None:
@@ -31,8 +32,13 @@ def check_can_ask(playbooks: Sequence[str], hint: str = "") -> None:
 
 def is_approved(console: Console) -> bool:
     """Whether the user approves the plan at the prompt."""
-    answer = console.terminal.ask("Apply this plan? Type 'yes' to confirm: ", echo=True)
-    if (answer or "").strip() == "yes":
+    if is_confirmed(console.terminal, "Apply this plan?"):
         return True
     console.write("Nothing was applied.\n")
     return False
+
+
+def is_confirmed(terminal: Terminal, question: str) -> bool:
+    """Whether the user answers `question` with `yes`."""
+    answer = terminal.ask(f"{question} Type 'yes' to confirm: ", echo=True)
+    return (answer or "").strip() == "yes"

@@ -21,7 +21,7 @@ from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.project_roots import project_name
 from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
 from pyplay.ledger.documents import KEY, update
-from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.errors import LedgerError, rekeyed_error
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Transaction
@@ -162,8 +162,24 @@ def key_problem(ledger: Ledger) -> Diagnostic | None:
 
     All who write to one workspace must use the same key: what one key has encrypted, another cannot revert.
     """
-    if _has_right_key(ledger):
-        return None
+    if replacement := ledger.codec.key.replacement:
+        return rekeyed_error(ledger.workspace, replacement).diagnostics[0]
+    return None if _has_right_key(ledger) else _other_key(ledger)
+
+
+def check_recorded_key(ledger: Ledger) -> None:
+    """Like `check_key`, also for a workspace without entries, which may still have a history."""
+    check_key(ledger)
+    if ledger.document(KEY, "").body not in (None, _key_digest(ledger)):
+        raise LedgerError([_other_key(ledger)])
+
+
+def has_recorded_key(ledger: Ledger) -> bool:
+    """Whether the workspace has recorded the key that `ledger` was opened with, and has not replaced it."""
+    return not ledger.codec.key.replacement and ledger.document(KEY, "").body == _key_digest(ledger)
+
+
+def _other_key(ledger: Ledger) -> Diagnostic:
     message = f"the ledger's workspace {ledger.workspace} was written with another key"
     hint = (
         f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}; "
@@ -185,6 +201,8 @@ def _has_right_key(ledger: Ledger) -> bool:
 
 def record_key(ledger: Ledger) -> None:
     """Make the key that `ledger` was opened with the key of its workspace. Raises LedgerError."""
+    if replacement := ledger.codec.key.replacement:
+        raise rekeyed_error(ledger.workspace, replacement)
 
     def transaction() -> Transaction:
         document = ledger.document(KEY, "")

@@ -6,5 +6,6 @@ Suppose that Ansible has installed nginx on web1, and the user wants `pyplay des
 2. `pyplay ledger own 'web1:package:nginx*'` has `editing` find the entries whose keys match, and lock web1.
 3. `editing` marks them as owned, so a destroy now removes the package.
 
-`editing` also has `forget`, `mv`, `untaint`, `rebind`, `adopt-key` and `push`.
+`editing` also has `forget`, `mv`, `untaint`, `rebind`, `adopt-key` and `push`. `rekey` replaces the ledger's key, and
+`purge` deletes its history.
 """

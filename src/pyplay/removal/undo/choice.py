@@ -133,6 +133,9 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
             "to get back what this run removed, apply the playbook that created it; "
             "to undo an earlier run instead, choose one from `pyplay runs applied`"
         )
+    elif run.purged:
+        message = f"run {name} cannot be undone: `pyplay ledger purge` has deleted its undo data"
+        hint = "apply the previous version of the playbook"
     elif run.trimmed:
         message = f"run {name} cannot be undone: its undo data has expired"
         hint = "use `pyplay rollback`, or apply the previous version; `undo_runs` sets how many runs can be undone"

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.user_key import Key
 
-_PURPOSE = "history"
+KEY_PURPOSE = "history"
 
 
 class Outputs:
@@ -50,7 +50,7 @@ class Outputs:
     @cached_property
     def _encrypting_key(self) -> Key | None:
         try:
-            return ensure_key(os.environ).derive(_PURPOSE)
+            return ensure_key(os.environ).derive(KEY_PURPOSE)
         except AuthorError:
             return None
 
@@ -60,4 +60,4 @@ class Outputs:
             key = find_key(os.environ)
         except AuthorError:
             return None
-        return key and key.derive(_PURPOSE)
+        return key and key.derive(KEY_PURPOSE)

@@ -63,6 +63,7 @@ def _explaining() -> Generator[None]:
         if isinstance(error, errors.InsufficientPrivilege):
             hint = (
                 "a role needs INSERT on pyplay_history to share its runs, and SELECT only to see those of others; "
+                "deleting runs and a rekey need UPDATE; "
                 "the database's owner creates that table by running `pyplay runs` once"
             )
         elif is_from_standby(error):
@@ -134,6 +135,10 @@ class SharedHistory:
         """Return these logs by id. That of a deleted run is None."""
         run_ids, size = [each.run_id for each in arrivals], sum(each.size for each in arrivals)
         return dict(self._execute("SELECT id, log FROM {} WHERE id = ANY (%s)", run_ids, size=size).fetchall())
+
+    def replace(self, run_id: str, log: bytes) -> None:
+        """Replace a log, unless its run has been deleted. The readers that have imported it keep their copy."""
+        self._execute("UPDATE {} SET log = %s WHERE id = %s AND log IS NOT NULL", log, run_id, size=len(log))
 
     def delete(self, run_ids: list[str]) -> None:
         """Delete these runs, also for the readers that have imported them."""

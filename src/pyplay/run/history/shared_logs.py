@@ -16,6 +16,8 @@ from pyplay.report.shown import one_line
 from pyplay.run.history.schema import OUTCOMES, STATUSES
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.run.history.journal import Tables
 
 _TIME = (int, float)
@@ -67,6 +69,17 @@ def unpack(run_id: str, data: bytes) -> Tables | None:
         return tables if _is_consistent(run_id, tables) else None
     except zlib.error, ValueError, TypeError, LookupError, RecursionError:
         return None
+
+
+def edited(log: bytes, edit: Callable[[str], str]) -> bytes:
+    """Return `log` with `edit` applied to its JSON text. A damaged log stays as it is."""
+    decompressor = zlib.decompressobj()
+    try:
+        text = decompressor.decompress(log, _MAX_BYTES).decode()
+    except zlib.error, ValueError:
+        return log
+    new_text = edit(text) if decompressor.eof else text
+    return log if new_text == text else zlib.compress(new_text.encode())
 
 
 def _checked(value: Any, kind: Any) -> Any:

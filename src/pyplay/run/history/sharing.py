@@ -75,6 +75,14 @@ class Sharing:
         with self.server() as server:
             server.delete(_with_starts(run_ids))
 
+    def edit_logs(self, edit: Callable[[str, bytes], bytes]) -> None:
+        """Replace each shared log with the result of `edit`, which gets the run's id and the log."""
+        with self.server() as server:
+            for part in _in_parts(server.arrivals(0)):
+                for name, log in server.logs(part).items():
+                    if log is not None and (new_log := edit(name.removesuffix(_START), log)) != log:
+                        server.replace(name, new_log)
+
     def upload(self, server: SharedHistory) -> None:
         """Send the logs that are waiting, newest first. If that is cut short, a log is at worst sent twice."""
         query = "SELECT id, log FROM outbox JOIN runs USING (run) WHERE destination = ? ORDER BY began DESC LIMIT 1"

@@ -1,0 +1,90 @@
+"""Encrypt a whole workspace with another key, in one transaction.
+
+Every row and blob is searched for what the old key decrypts. The decrypted data is not searched again: it is the
+user's, and may be a backup of this very ledger. The only exception is a page of intents, which holds encoded rows.
+"""
+
+# ruff: noqa: S608  # only constants are formatted into statements
+from __future__ import annotations
+
+import zlib
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.reencryption import Reencryption
+from pyplay.base.user import who_am_i
+from pyplay.ledger.codec import RowCodec, is_arguments, split_content
+from pyplay.ledger.documents import INTENT, REKEYED, SECRETS
+from pyplay.ledger.intents import earlier_pages
+from pyplay.ledger.locks import now
+from pyplay.ledger.model import Transaction
+from pyplay.ledger.old_secrets import fingerprints_in
+from pyplay.ledger.store.database import Statement
+from pyplay.ledger.store.dump import TABLES, row_batches
+
+if TYPE_CHECKING:
+    from pyplay.ledger.key import LedgerKey
+    from pyplay.ledger.store.database import Row
+    from pyplay.ledger.store.sql import Ledger
+
+
+def rekey(ledger: Ledger, new_key: LedgerKey) -> int:
+    """Replace the key of `ledger`. Return the number of blobs that it cannot decrypt. Raises LedgerError."""
+    with ledger.database.transaction(ledger.workspace, durable=True):
+        _record_replacement(ledger, new_key)  # first, because it fails if another process has replaced the key
+        conversion = _Conversion(ledger, new_key)
+        for table in TABLES:
+            for rows in row_batches(ledger, table):
+                ledger.database.run([update for row in rows if (update := conversion.update_of(table, row))])
+    return conversion.unreadable
+
+
+def _record_replacement(ledger: Ledger, new_key: LedgerKey) -> None:
+    old_key = ledger.codec.key
+    transaction = Transaction()
+    transaction.store(ledger.document(REKEYED, old_key.cipher_key.fingerprint), {"replaced": now(), "who": who_am_i()})
+    transaction.store(ledger.document(REKEYED, new_key.cipher_key.fingerprint), old_key.record_for(new_key))
+    secrets = ledger.document(SECRETS, SECRETS)
+    if fingerprints := fingerprints_in(ledger.codec, secrets):
+        transaction.put.append(replace(secrets, body=ledger.codec.encrypt(fingerprints)))
+    ledger.write_within(transaction)
+
+
+class _Conversion:
+    """Converts the rows of `ledger`, and counts the blobs that are `unreadable`."""
+
+    def __init__(self, ledger: Ledger, new_key: LedgerKey) -> None:
+        self._workspace = ledger.workspace
+        self._new_codec = RowCodec(new_key)
+        self._reencryption = Reencryption(ledger.codec.key.cipher_key, new_key.cipher_key)
+        self._old_codec = ledger.codec
+        self._pages = {name for document in ledger.documents(INTENT) for name in earlier_pages(ledger, document)}
+        self.unreadable = 0
+
+    def update_of(self, table: str, row: Row) -> Statement | None:
+        """Return the statement that converts `row`, or None if it has nothing to convert."""
+        *identity, value = row
+        *identifying, column = TABLES[table]
+        if column == "data":
+            converted = self._of_blob(identity[0], value)
+        elif column == "body":
+            converted = self._reencryption.of_text(value)
+        else:
+            return None
+        if converted == value:
+            return None
+        condition = " AND ".join(f"{name} = ?" for name in ("workspace", *identifying))
+        statement = f"UPDATE pyplay_{table} SET {column} = ? WHERE {condition}"
+        return Statement(statement, (converted, self._workspace, *identity), row_count=1)
+
+    def _of_blob(self, name: str, blob: bytes) -> bytes:
+        if is_arguments(blob):
+            converted = self._reencryption.of_text(blob.decode()).encode()
+            self.unreadable += self._new_codec.usable_arguments(converted) is None
+            return converted
+        if name in self._pages and (page := self._old_codec.read_content(blob)):
+            return self._new_codec.key.encrypt(zlib.compress(self._reencryption.of_text(page.decode()).encode()))
+        head, encrypted = split_content(blob)
+        converted = self._reencryption.of_bytes(encrypted)
+        self.unreadable += converted == encrypted and not self._new_codec.can_decrypt(blob)
+        return head + converted
