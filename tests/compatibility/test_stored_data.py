@@ -116,7 +116,7 @@ def test_undo_restores_former_contents(ledger) -> None:
 
 
 def test_undo_works_after_a_rekey(ledger) -> None:
-    ledger.run("site", "ledger", "rekey", "--new-key-file", "../new.key")
+    assert "Left unchanged" not in ledger.run("site", "ledger", "rekey", "--new-key-file", "../new.key")
     key = ledger.read("new.key").strip()
     assert "was rekeyed" in ledger.run("site", "apply", "site.yml", "-e", "port=81", "--auto-approve", code=1)
     ledger.run("site", "drift", PYPLAY_KEY=key)
@@ -125,7 +125,7 @@ def test_undo_works_after_a_rekey(ledger) -> None:
 
 
 def test_destroy_works_after_a_purge(data) -> None:
-    data.run("site", "ledger", "purge", "--auto-approve")
+    assert "another key" not in data.run("site", "ledger", "purge", "--auto-approve")
     data.run("site", "drift")
     data.run("site", "destroy", "site.yml", "--auto-approve")
     assert (data.read("host/motd"), data.read("host/hosts")) == ("original\n", "localhost\n")

@@ -28,7 +28,7 @@ def holds(site, text):
 @pytest.mark.long
 def test_a_rotated_secret_is_gone_and_the_hosts_stay_managed(site):
     first = site.apply(LEAKED)
-    site.apply(CURRENT, "--prune")
+    site.apply(CURRENT)
     with site.opened() as reader:  # its connection keeps the write-ahead log from being deleted
         before, everything = ciphertexts_in(reader), everything_in(reader)
         assert LEAKED.encode() in everything
@@ -80,11 +80,11 @@ def test_named_runs_lose_only_what_no_other_run_uses(pyplay):
 def test_the_newest_runs_and_other_stacks_can_be_kept(pyplay):
     site = SecretSite(pyplay)
     pyplay.write({"other.yml": "- {hosts: localhost, gather_facts: false, tasks: [copy: {dest: o, content: o}]}"})
-    for token in (LEAKED, "second", "third", CURRENT):
-        site.apply(token, "--prune")
+    runs = [site.apply(token) for token in (LEAKED, "second", "third", CURRENT)]
     site.run("apply", "other.yml", "--auto-approve")
-    site.run(*PURGE, "--keep", "2")
-    assert not holds(site, LEAKED)
+    shown = site.run(*PURGE, "--keep", "2").out
+    assert [f"Run {run} " in shown for run in runs] == [True, True, False, False]
+    assert "ledger purge" in site.run("undo", runs[1], "--auto-approve", code=5).err
     site.run(*PURGE, "--stack", "other.yml")
     site.run("rollback", "--stack", "site.yml", "--auto-approve")
     assert site.token() == "third"
@@ -106,7 +106,7 @@ def test_bad_input_and_a_declined_question_delete_nothing(pyplay):
     first, _ = site.apply(LEAKED), site.apply(CURRENT)
     assert "no run 'nonsense'" in site.run(*PURGE, first, "nonsense", code=5).err
     assert "site.yml" in site.run(*PURGE, "--stack", "site.yaml", code=5).err
-    assert "either" in site.run(*PURGE, first, "--keep", "1", code=5).err
+    assert "either" in site.run(*PURGE, first, "--keep", "1", code=2).err
     assert "another key" in pyplay(*PURGE).err
     with EmulatedTerminal([*PYPLAY, "ledger", "purge"], site.project, pyplay.environ | {"PYPLAY_KEY": site.key}) as run:
         run.wait_for("Type 'yes'")
@@ -114,6 +114,40 @@ def test_bad_input_and_a_declined_question_delete_nothing(pyplay):
         run.wait_for("Nothing was deleted")
     site.run("rollback", "--auto-approve")
     assert site.token() == LEAKED
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("tokens", "is_gone"),
+    [
+        pytest.param([LEAKED, "second\\nlonger", CURRENT], True, id="rotated twice"),
+        pytest.param([LEAKED, "by hand", LEAKED, CURRENT], True, id="repaired in between"),
+        pytest.param([CURRENT, LEAKED, CURRENT, LEAKED], False, id="alternating"),
+    ],
+)
+def test_edited_lines_lose_their_old_versions_and_can_still_be_reverted(pyplay, tokens, is_gone):
+    site, original = SecretSite(pyplay), "first\ntoken original\nlast"
+    path = site.host / "conf"
+    path.write_text(original)
+    playbook = f"""
+    - hosts: localhost
+      gather_facts: false
+      vars_files: [secrets.yml]
+      tasks:
+        - lineinfile: {{path: {path}, regexp: ^token, line: "token {{{{ token.split()[0] }}}}"}}
+        - lineinfile: {{path: {path}, insertafter: ^token, line: neighbour}}
+        - blockinfile: {{path: {path}, block: "{{{{ token }}}}"}}
+    """
+    pyplay.write({"site.yml": playbook})
+    for token in tokens:
+        if token == "by hand":
+            path.write_text(path.read_text().replace(LEAKED, token))
+        else:
+            site.apply(f'"{token}"')
+    assert ("Kept: the earlier versions" not in site.run(*PURGE).out, not holds(site, LEAKED)) == (is_gone, is_gone)
+    site.run("drift")
+    site.run("destroy", "site.yml", "--auto-approve")
+    assert path.read_text() == original
 
 
 def test_the_records_of_a_replaced_machine_go(ledger):

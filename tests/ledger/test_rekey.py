@@ -1,6 +1,7 @@
 """`ledger rekey` loses nothing, and leaves nothing that the old key opens."""
 
 import io
+import json
 import pickle
 from contextlib import closing
 from functools import partial
@@ -10,6 +11,7 @@ from ledger_contents import ciphertexts_in, everything_in, in_files
 from ledger_rows import FILE, KEY, ledger_at, report
 from secret_site import SecretSite
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, SECRETS, update
 from pyplay.ledger.errors import LedgerError
@@ -36,7 +38,8 @@ def with_key(ledger):
 
 
 def change(key=FILE):
-    return report("task", {"content": "a"}, {"content": "b"}, key, kept={"content": "old" * 999}, secret=("content",))
+    made = report("task", {"content": "a"}, {"content": "b"}, key, kept={"content": "old" * 999}, secret=("content",))
+    return replace(made, blob=b"[{},[]]")
 
 
 def fill(ledger):
@@ -62,7 +65,7 @@ def test_each_new_key_reads_everything_and_the_old_ones_nothing(ledger, with_key
         assert rekeying.rekey(with_key(old), with_key(new).codec.key) == 0
         rekeyed = with_key(new)
         assert contents(rekeyed) == before
-        assert contents(pickle.loads(pickle.dumps(rekeyed))) == before  # noqa: S301
+        assert contents(pickle.loads(pickle.dumps(rekeyed))) == before
         assert ciphertexts_in(with_key(old)) == set()
     rekeyed.write(Transaction(put=adding_secrets(rekeyed, ["a new secret"])))
     assert isinstance(rekeyed.document(SECRETS, SECRETS).body, str)
@@ -114,12 +117,12 @@ def test_a_saved_file_that_is_a_backup_of_the_ledger_keeps_its_bytes(ledger, wit
 @pytest.mark.long
 def test_all_commands_work_with_the_new_key(site):
     key_file = site.host.with_name("new.key")
-    site.apply("first")
+    first = site.apply("first")
     site.apply("second")
     listed = site.run("ledger", "show", "*").out
     with site.opened() as reader:  # its connection keeps the write-ahead log from being deleted
         before = ciphertexts_in(reader)
-        assert "still use the old key" not in site.run("ledger", "rekey", "--new-key-file", str(key_file)).out
+        assert site.run("ledger", "rekey", "--new-key-file", str(key_file)).out.count(site.workspace) == 1
         assert ciphertexts_in(reader) == set()
         if site.is_sqlite:
             assert in_files(site.location, before) == set()
@@ -132,7 +135,7 @@ def test_all_commands_work_with_the_new_key(site):
     assert site.run("ledger", "show", "*").out == listed
     site.run("plan", "site.yml", "--prune", "--exit-code")
     site.run("drift")
-    site.run("rollback", "--auto-approve")
+    site.run("rollback", first, "--auto-approve")
     assert site.token() == "first"
     site.run("undo", site.apply("third"), "--auto-approve")
     assert site.token() == "first"
@@ -145,20 +148,36 @@ def test_all_commands_work_with_the_new_key(site):
 
 
 @pytest.mark.long
+def test_an_unchanged_host_is_still_skipped_and_a_cluster_still_applies(pyplay):
+    site = SecretSite(pyplay)
+    for _ in range(2):
+        site.apply("first")
+    before = site.run("apply", "site.yml", "--auto-approve", "--skip-unchanged").out
+    site.run("ledger", "rekey", "--new-key-file", "../new.key")
+    site.key = site.host.with_name("new.key").read_text().strip()
+    assert site.run("apply", "site.yml", "--auto-approve", "--skip-unchanged").out == before
+    print(before)
+    assert 0
+
+
+@pytest.mark.long
 def test_a_repeated_command_finishes_the_histories(pyplay, postgres):
     site = SecretSite(pyplay)
     rekey = "ledger", "rekey", "--new-key-file", "../new.key"
     pyplay.environ["PYPLAY_HISTORY_URL"] = postgres
-    pyplay.write({"fail.yml": "- {hosts: localhost, gather_facts: false, tasks: [shell: expr 41 + 9000; exit 3]}"})
+    pyplay.write(
+        {"fail.yml": "- {hosts: localhost, gather_facts: false, tasks: [shell: 'echo x$((9000 + 41))x; exit 3']}"}
+    )
     site.apply("first")
     site.run("fail.yml", code=2)
+    name = json.loads(site.run("runs", "show", "last", "--json").out)["id"]
     failed = pyplay(*rekey, PYPLAY_KEY=KEY, PYPLAY_HISTORY_URL=f"{postgres}&port=1")
     assert (failed.code, "now uses the key" in failed.out, "shared history" in failed.err) == (1, True, True), failed
     assert "The shared history now uses the new key." in site.run(*rekey).out
     new_key = site.host.with_name("new.key").read_text().strip()
     for state in ("", str(site.host.with_name("colleague"))):
-        shown = [pyplay("runs", "show", "last", PYPLAY_KEY=key, XDG_STATE_HOME=state).out for key in (KEY, new_key)]
-        assert ["stdout" in text and "9041" in text for text in shown] == [False, True], shown
+        shown = [pyplay("runs", "show", name, PYPLAY_KEY=key, XDG_STATE_HOME=state) for key in (KEY, new_key)]
+        assert ["x9041x" in done.out for done in shown] == [False, True], shown
 
 
 @pytest.mark.long

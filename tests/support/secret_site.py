@@ -39,7 +39,9 @@ class SecretSite:
         self.pyplay, self.key, self.workspace = pyplay, KEY, os.urandom(6).hex()
         self.host, self.project = pyplay.root / "host", pyplay.root / "site"
         self.is_sqlite, self.location = not location, location or str(pyplay.root / "state/ledger.db")
-        pyplay.write({"site/site.yml": SITE, "site/conf.j2": "padding\n" * 99 + "{{ token }}\n", "site/ansible.cfg": ""})
+        pyplay.write(
+            {"site/site.yml": SITE, "site/conf.j2": "padding\n" * 99 + "{{ token }}\n", "site/ansible.cfg": ""}
+        )
         pyplay.environ |= {"PYPLAY_LEDGER_URL": self.location, "PYPLAY_WORKSPACE": self.workspace}
         pyplay.root = self.project
         self.host.mkdir()

@@ -38,7 +38,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 _NAME_LENGTH = 32  # the hex digits of the digest that names a blob
-_SHA1_LENGTH = 40  # those of the digest of a file's content
+# The name of a file's saved text is derived from the file's digest. One within a longer string needs no text.
+_FILE_DIGEST = re.compile(r'"([0-9a-f]{40})"')
 _HEX = re.compile(r"[0-9a-f]{32,}")
 _MAY_BE_ENCRYPTED = re.compile(r'"([A-Za-z0-9+/]{64,}+={0,2})"')  # base64; a shorter text has no room for a digest
 # To limit memory use, each table is read in groups of rows that have the same value in this column.
@@ -201,8 +202,7 @@ class _BlobSearch:
             # The characters before or after a name may look like hex digits, too.
             names.add(digits[:_NAME_LENGTH])
             names.add(digits[-_NAME_LENGTH:])
-            if len(digits) == _SHA1_LENGTH:  # a file's digest, from which the name of its saved text is derived
-                names.add(text_blob(codec, digits))
+        names.update(text_blob(codec, digest) for digest in set(_FILE_DIGEST.findall(text)))
         for encrypted in _MAY_BE_ENCRYPTED.findall(text):
             if len(encrypted) % 4 != 0:  # it is no base64 after all
                 continue

@@ -17,10 +17,11 @@ from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transact
 from pyplay.ledger.revisions import drop_revisions
 from pyplay.ledger.runs import RunRecord, read_runs
 from pyplay.ledger.store.trimming import present_stack, purge_runs, runs_with_records
+from pyplay.ledger.superseded import drop_superseded
 from pyplay.plan.render.approval import check_can_ask, is_confirmed
 from pyplay.plan.render.plan_text import pluralize
 from pyplay.recording.controller.opening import check_recorded_key, locks_of
-from pyplay.recording.edit.editing import check_exists, matching_entries
+from pyplay.recording.edit.editing import check_exists, matches
 from pyplay.report.shown import join_names
 from pyplay.tasks.contract.terminal import ControllerTerminal
 
@@ -75,7 +76,7 @@ class Purge:
     Attributes:
         runs: The runs that are purged.
         revisions: The names of the revisions that are deleted.
-        removals: Deletes the records that only replaced machines and ended stacks have.
+        removals: Deletes the superseded values of entries, and the records of replaced machines and ended stacks.
     """
 
     def __init__(self, ledger: Ledger, names: Sequence[str], keep: int, stack: str | None) -> None:
@@ -88,8 +89,8 @@ class Purge:
             self._stacks[present_stack(run, renamings)].append(run)
         if stack is not None:
             self._stacks = defaultdict(list, {stack: self._runs_of(stack)})
-        self._read_entries(stack)
         self.removals = Transaction()
+        self._read_entries(stack)
         self._of_replaced_machines = 0
         self._forgotten: list[LedgerEntry] = []
 
@@ -135,12 +136,15 @@ class Purge:
         self._without_claims = set(self._ledger.stacks())  # of those that have ever had one
         self._left: list[LedgerEntry] = []
         self._with_original: list[Key] = []
-        for entry in matching_entries(self._ledger, (), stack):
-            self._without_claims.difference_update(claim.stack for claim in entry.claims)
-            if entry.ended:
-                self._left.append(entry)
-            elif entry.ownership is Ownership.ADOPTED and entry.kept:
-                self._with_original.append(entry.shown)
+        self._with_old_edits: list[Key] = []
+        for scope in self._ledger.scopes(stack):
+            entries = self._ledger.entries(scope)
+            selected = [entry for entry in entries.values() if matches(entry, (), stack)]
+            managed = [entry for entry in selected if entry.claims]
+            self._without_claims.difference_update(claim.stack for entry in managed for claim in entry.claims)
+            self._left += (entry for entry in selected if entry.ended)
+            self._with_original += (each.shown for each in managed if each.ownership is Ownership.ADOPTED and each.kept)
+            self._with_old_edits += drop_superseded(self._ledger, entries, managed, self.removals)
 
     def _has_ended(self, stack: str) -> bool:
         """Whether `stack` was destroyed or forgotten."""
@@ -186,9 +190,11 @@ class Purge:
         purged = {run.name for run in self._selected}
         later = (run.name for runs in self._stacks.values() for run in runs if run.name > first)
         if self._is_partial and (names := sorted(self._with_records.intersection(later) - purged)):
-            yield f"Kept: the undo data of {join_names(names)}, which holds what those runs replaced."
+            yield f"Kept: the undo data of {join_names(names)}, which may hold any earlier value."
         if keys := list(map(str, self._with_original)):
             yield f"Kept: the original state of {join_names(keys)}, which a prune or destroy restores."
+        if keys := list(map(str, self._with_old_edits)):
+            yield f"Kept: the earlier versions of {join_names(keys)}, without which a prune could not revert them."
         forgotten = {entry.key for entry in self._forgotten}
         if keys := [str(entry.shown) for entry in self._left if entry.key not in forgotten]:
             yield f"Kept: the records of {join_names(keys)}, which a prune or destroy left on the host."

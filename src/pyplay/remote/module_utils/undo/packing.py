@@ -1,4 +1,4 @@
-"""Compress file content into ASCII text, so that it can be sent as JSON. The controller never unpacks it."""
+"""Compress file content into ASCII text, so that it can be sent as JSON."""
 
 import binascii
 import zlib

@@ -1,0 +1,136 @@
+"""Remove from the entries of a scope the old values that outlive the change records of their runs.
+
+After `lineinfile` has written the secret A, and then B in its place, two things still hold A:
+
+- The undo data of the line, with the edits "nothing to A" and "A to B". The one edit "nothing to B" is enough.
+- The implied claim on the file that the task has created, which has the arguments of the first call.
+"""
+
+from __future__ import annotations
+
+import json
+import zlib
+from base64 import b64decode
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.model import Key
+from pyplay.ledger.resources.kept import with_texts
+from pyplay.ledger.writer import store_undo_data
+from pyplay.remote.module_utils.undo import edits
+from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry, Transaction
+    from pyplay.ledger.store.sql import Ledger
+
+type _Call = list[dict[str, Any]]
+"""The edits of one module call. See `remote.module_utils.undo.edits`."""
+
+
+def drop_superseded(
+    ledger: Ledger, entries: Mapping[Key, LedgerEntry], selected: Iterable[LedgerEntry], transaction: Transaction
+) -> list[Key]:
+    """Add the writes for the `selected` of a scope's `entries`. Return the keys whose old edits have to stay."""
+    renewed = {entry.key: _with_current_arguments(entry, entries) for entry in selected if entry.is_readable}
+    parts_by_file: defaultdict[str, list[_Part]] = defaultdict(list)
+    for entry in renewed.values():
+        if entry.key.kind != "path" and (part := _Part.read(ledger, entry)):
+            parts_by_file[entry.key.id.file].append(part)
+    unmerged: list[Key] = []
+    for parts in parts_by_file.values():
+        successors: dict[str, str] = {}
+        for part in parts:
+            if not part.merge(successors):
+                unmerged.append(part.entry.shown)
+        for part in parts:
+            renewed[part.entry.key] = part.stored(ledger, successors, transaction)
+    transaction.put += (entry for key, entry in renewed.items() if entry != entries[key])
+    return unmerged
+
+
+def _with_current_arguments(entry: LedgerEntry, entries: Mapping[Key, LedgerEntry]) -> LedgerEntry:
+    """Give each implied claim the arguments with which its task has last declared the resource that it came with."""
+
+    def current(claim: Claim) -> Claim:
+        named = (entries.get(Key(entry.key.scope, *each)) for each in claim.along if claim.implied)
+        for other in (other for each in named if each for other in each.claims):
+            if (other.claimant, other.module, other.implied) == (claim.claimant, claim.module, False):
+                return replace(claim, arguments=other.arguments)
+        return claim
+
+    return replace(entry, claims=tuple(map(current, entry.claims)))
+
+
+class _Part:
+    """A resource whose undo data has the edits of its file, oldest first."""
+
+    def __init__(self, entry: LedgerEntry, undo_data: dict[str, Any]) -> None:
+        self.entry = entry
+        self._undo_data = undo_data
+        self._stored_calls: list[_Call] = list(map(_unpacked, undo_data["edits"]))
+        self._calls = self._stored_calls
+        if not all(_is_edit(edit) for call in self._calls for edit in call):  # a host has sent them
+            raise ValueError
+
+    @classmethod
+    def read(cls, ledger: Ledger, entry: LedgerEntry) -> _Part | None:
+        """Return None unless `entry` has readable edits."""
+        try:
+            return cls(entry, with_texts(ledger, json.loads((entry.kept and ledger.content(entry.kept)) or "{}")))
+        except LookupError, TypeError, ValueError, RecursionError, zlib.error:
+            return None
+
+    def merge(self, successors: dict[str, str]) -> bool:
+        """Make one call of all, and return whether that is possible. Add each line that goes to `successors`."""
+        if len(self._calls) <= 1:
+            return True
+        first, *later = self._calls
+        if len(first) != 1 or not (versions := _versions(first[0]["new"], later)):
+            return False
+        *earlier, current = versions
+        for lines in earlier:
+            # A line without a known successor is replaced with an empty one, which matches no better.
+            in_their_place = current if len(lines) == len(current) else [""] * len(lines)
+            successors |= {old: new for old, new in zip(lines, in_their_place, strict=True) if old not in current}
+        self._calls = [[{**first[0], "new": current}]]
+        return True
+
+    def stored(self, ledger: Ledger, successors: Mapping[str, str], transaction: Transaction) -> LedgerEntry:
+        """Return the entry with the merged edits, whose neighbouring lines are replaced with their `successors`."""
+        calls = [
+            [edit | {side: successors.get(edit[side], edit[side]) for side in ("above", "below")} for edit in call]
+            for call in self._calls
+        ]
+        if calls == self._stored_calls:
+            return self.entry
+        undo_data = {**self._undo_data, "edits": [pack(encode(json.dumps(call))) for call in calls]}
+        return replace(self.entry, kept=store_undo_data(ledger.codec, undo_data, self.entry.secret, transaction))
+
+
+def _unpacked(packed: str) -> Any:
+    return json.loads(decode(zlib.decompressobj().decompress(b64decode(packed), MAX_BYTES)))
+
+
+def _is_edit(edit: Any) -> bool:
+    lines = *edit["old"], *edit["new"], edit["above"] or "", edit["below"] or ""
+    has_lists = is_list(edit["old"]) and is_list(edit["new"])
+    return has_lists and isinstance(edit["at"], int) and all(isinstance(line, str) for line in lines)
+
+
+def _versions(first: list[str], calls: Sequence[_Call]) -> list[list[str]] | None:
+    """Return the lines `first`, and what `calls` have made of them. Return None if the last version is uncertain."""
+    texts = ["".join(f"{line}\n" for line in first)]
+    for call in calls:
+        inverse = [{**edit, "old": edit["new"], "new": edit["old"]} for edit in call]
+        # A repeated call is stored only once, so a call may follow any earlier version.
+        results: Iterable[Any] = (edits.revert(text, inverse) for text in reversed(texts))
+        if (result := next((text for text in results if text is not None), None)) is not None:
+            texts.append(result)
+        elif not all(edit["new"] for edit in call) or edits.revert(texts[-1], call) is None:
+            return None  # otherwise the call has only repaired a manual edit
+    return None if texts[-1] in texts[:-1] else list(map(edits.lines_of, texts))
