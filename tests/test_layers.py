@@ -43,6 +43,8 @@ FROM_REMOTE = {
     "remote.module_utils.fragments",
     "remote.module_utils.modes",
     "remote.module_utils.no_log",
+    "remote.module_utils.undo.edits",
+    "remote.module_utils.undo.packing",
     "remote.module_utils.readability",
     "remote.module_utils.secret_names",
     "remote.module_utils.resources.kinds",

@@ -77,6 +77,15 @@ def test_named_runs_lose_only_what_no_other_run_uses(pyplay):
 
 
 @pytest.mark.long
+def test_an_undo_does_not_pass_over_a_later_purged_run(pyplay):
+    site = SecretSite(pyplay)
+    _, second, third = site.apply("first"), site.apply("second"), site.apply(CURRENT)
+    site.run(*PURGE, third)
+    site.run("undo", second, "--auto-approve", code=2)
+    assert site.token() == CURRENT
+
+
+@pytest.mark.long
 def test_the_newest_runs_and_other_stacks_can_be_kept(pyplay):
     site = SecretSite(pyplay)
     pyplay.write({"other.yml": "- {hosts: localhost, gather_facts: false, tasks: [copy: {dest: o, content: o}]}"})

@@ -1,7 +1,7 @@
 """The key that encrypts the ledger's secrets. It is never stored in the database.
 
 Keyed digests serve as names and addresses, and cannot be computed again. So a key that has replaced another one
-*inherits* the key of the digests, which its `documents.REKEYED` document holds in encrypted form.
+inherits the key of the digests, which its `documents.REKEYED` document holds in encrypted form.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ import json
 import zlib
 from base64 import b64decode
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
@@ -44,9 +44,7 @@ def drop_superseded(
     unmerged: list[Key] = []
     for parts in parts_by_file.values():
         successors: dict[str, str] = {}
-        for part in parts:
-            if not part.merge(successors):
-                unmerged.append(part.entry.shown)
+        unmerged += [part.entry.shown for part in parts if not part.merge(successors)]
         for part in parts:
             renewed[part.entry.key] = part.stored(ledger, successors, transaction)
     transaction.put += (entry for key, entry in renewed.items() if entry != entries[key])
@@ -73,7 +71,7 @@ class _Part:
         self.entry = entry
         self._undo_data = undo_data
         self._stored_calls: list[_Call] = list(map(_unpacked, undo_data["edits"]))
-        self._calls = self._stored_calls
+        self._calls: list[_Call] = self._stored_calls
         if not all(_is_edit(edit) for call in self._calls for edit in call):  # a host has sent them
             raise ValueError
 
@@ -97,12 +95,13 @@ class _Part:
             # A line without a known successor is replaced with an empty one, which matches no better.
             in_their_place = current if len(lines) == len(current) else [""] * len(lines)
             successors |= {old: new for old, new in zip(lines, in_their_place, strict=True) if old not in current}
-        self._calls = [[{**first[0], "new": current}]]
+        merged: dict[str, Any] = {**first[0], "new": current}
+        self._calls = [[merged]]
         return True
 
     def stored(self, ledger: Ledger, successors: Mapping[str, str], transaction: Transaction) -> LedgerEntry:
         """Return the entry with the merged edits, whose neighbouring lines are replaced with their `successors`."""
-        calls = [
+        calls: list[_Call] = [
             [edit | {side: successors.get(edit[side], edit[side]) for side in ("above", "below")} for edit in call]
             for call in self._calls
         ]
@@ -122,15 +121,19 @@ def _is_edit(edit: Any) -> bool:
     return has_lists and isinstance(edit["at"], int) and all(isinstance(line, str) for line in lines)
 
 
+def _reverted(text: str, call: _Call) -> str | None:
+    return cast("str | None", edits.revert(text, call))  # pyright: ignore[reportUnknownMemberType]  # code for hosts
+
+
 def _versions(first: list[str], calls: Sequence[_Call]) -> list[list[str]] | None:
     """Return the lines `first`, and what `calls` have made of them. Return None if the last version is uncertain."""
     texts = ["".join(f"{line}\n" for line in first)]
     for call in calls:
         inverse = [{**edit, "old": edit["new"], "new": edit["old"]} for edit in call]
         # A repeated call is stored only once, so a call may follow any earlier version.
-        results: Iterable[Any] = (edits.revert(text, inverse) for text in reversed(texts))
+        results = (_reverted(text, inverse) for text in reversed(texts))
         if (result := next((text for text in results if text is not None), None)) is not None:
             texts.append(result)
-        elif not all(edit["new"] for edit in call) or edits.revert(texts[-1], call) is None:
+        elif not all(edit["new"] for edit in call) or _reverted(texts[-1], call) is None:
             return None  # otherwise the call has only repaired a manual edit
-    return None if texts[-1] in texts[:-1] else list(map(edits.lines_of, texts))
+    return None if texts[-1] in texts[:-1] else [text.split("\n")[:-1] for text in texts]

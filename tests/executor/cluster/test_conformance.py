@@ -195,6 +195,25 @@ def test_hostvars_follows_the_run_whichever_worker_has_the_host(run):
 
 
 @pytest.mark.long
+def test_hidden_items_keep_their_addresses_after_a_rekey(run):
+    site = """
+        - hosts: demo
+          gather_facts: false
+          tasks:
+            - loop: [hidden]
+              no_log: true
+              block: [copy: {content: "{{ item }}", dest: "{{ playbook_dir }}/{{ inventory_hostname }}"}]
+    """
+    run.write({"site.yml": site})
+    assert run("apply", "site.yml", "--auto-approve").code == 0
+    shown = run("ledger", "show", "*").out
+    assert run("ledger", "rekey", "--new-key-file", "new.key").code == 0
+    new_key = {"PYPLAY_KEY": (run.root / "new.key").read_text()}
+    assert "no changes" in run("apply", "site.yml", "--prune", "--auto-approve", **new_key).out
+    assert run("ledger", "show", "*", **new_key).out == shown
+
+
+@pytest.mark.long
 def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
     site = """
         - hosts: demo
