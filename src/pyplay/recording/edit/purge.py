@@ -176,7 +176,7 @@ class Purge:
         for run in self.runs:
             if losses := self._losses(run):
                 yield f"Run {run.name} ({run.operation} {run.stack}) loses {'; and '.join(losses)}."
-        if keys := [str(entry.shown) for entry in self._forgotten]:
+        if keys := sorted(str(entry.shown) for entry in self._forgotten):
             yield f"The ledger forgets {pluralize(len(keys), 'resource')} that a destroy left: {join_names(keys)}."
         if count := self._of_replaced_machines:
             yield f"The ledger forgets {pluralize(count, 'resource')} of machines that were replaced."
@@ -191,12 +191,12 @@ class Purge:
         later = (run.name for runs in self._stacks.values() for run in runs if run.name > first)
         if self._is_partial and (names := sorted(self._with_records.intersection(later) - purged)):
             yield f"Kept: the undo data of {join_names(names)}, which may hold any earlier value."
-        if keys := list(map(str, self._with_original)):
+        if keys := sorted(map(str, self._with_original)):
             yield f"Kept: the original state of {join_names(keys)}, which a prune or destroy restores."
-        if keys := list(map(str, self._with_old_edits)):
+        if keys := sorted(map(str, self._with_old_edits)):
             yield f"Kept: the earlier versions of {join_names(keys)}, without which a prune could not revert them."
         forgotten = {entry.key for entry in self._forgotten}
-        if keys := [str(entry.shown) for entry in self._left if entry.key not in forgotten]:
+        if keys := sorted(str(entry.shown) for entry in self._left if entry.key not in forgotten):
             yield f"Kept: the records of {join_names(keys)}, which a prune or destroy left on the host."
         if scopes := [document.name for document in self._ledger.documents(INTENT)]:
             yield f"Kept: the changes of an interrupted apply on {join_names(scopes)}. Apply again, and then purge."
