@@ -19,7 +19,7 @@ from pyplay.base.source.shapes import is_list
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import with_texts
 from pyplay.ledger.writer import store_undo_data
-from pyplay.remote.module_utils.undo import edits
+from pyplay.remote.module_utils.undo.edits import revert  # pyright: ignore[reportUnknownVariableType]  # code for hosts
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
 
 if TYPE_CHECKING:
@@ -122,7 +122,7 @@ def _is_edit(edit: Any) -> bool:
 
 
 def _reverted(text: str, call: _Call) -> str | None:
-    return cast("str | None", edits.revert(text, call))  # pyright: ignore[reportUnknownMemberType]  # code for hosts
+    return cast("str | None", revert(text, call))
 
 
 def _versions(first: list[str], calls: Sequence[_Call]) -> list[list[str]] | None:
