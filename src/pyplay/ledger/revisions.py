@@ -17,7 +17,6 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import REVISION, update
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import in_groups
-from pyplay.ledger.store.statements import statements_for
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -122,8 +121,7 @@ def drop_revisions(ledger: Ledger, names: Collection[str]) -> None:
             used = {blob for each in documents if each.name not in names for blob in each.body["blobs"]}
             unused = sorted({blob for each in dropped for blob in each.body["blobs"]} - used)
             if dropped:
-                transaction = Transaction(remove=[*dropped], removed_blobs=unused)
-                ledger.database.run(statements_for(transaction, ledger.workspace, ledger.codec))
+                ledger.write_within(Transaction(remove=[*dropped], removed_blobs=unused))
 
     if names:
         ledger.database.repeating(delete)
