@@ -171,6 +171,16 @@ def test_the_records_of_a_replaced_machine_go(ledger):
     assert LEAKED.encode() not in everything_in(ledger)
 
 
+@pytest.mark.parametrize(("before", "stays"), [(None, False), ({"password": "0"}, True)])
+def test_only_an_account_that_existed_before_keeps_an_old_password(ledger, before, stays):
+    key = FILE._replace(kind="user", identity="alice")
+    ledger.write(Transaction(put=[new_run("site.yml", "apply", "run")]))
+    Writer(ledger, "run").write([report("task", before, {"password": "1"}, key)])
+    Writer(ledger, "run").write([report("task", {"password": "1"}, {"password": "2"}, key, kept={"password": LEAKED})])
+    purge_runs(ledger, ["run"], Purge(ledger, (), 0, None).removals)
+    assert (LEAKED.encode() in everything_in(ledger)) == stays
+
+
 def test_the_search_for_unused_blobs_passes_over_a_baseline(local):
     encrypted = local.codec.key.encrypt(zlib.compress(bytes(range(256))))
     baseline = Document(BASELINE_FILES, "web1", base64.b64encode(encrypted).decode())

@@ -77,6 +77,8 @@ def test_the_ledger_has_only_the_ignored_files_that_an_apply_has_read(site):
         revisions = [load_revision(project.ledger, each.name) for each in project.ledger.documents(REVISION)]
     stored = {content for revision in revisions for content in revision.contents.values()}
     assert stored - {Path("app/site.yml").read_bytes()} == {b"first", b"second"}
+    site.run("ledger rekey --new-key-file new-key")
+    site.environ["PYPLAY_KEY"] = Path("new-key").read_text()
     shutil.rmtree(".pyplay/playsets")  # as in another checkout
     Path("app/unread.key").unlink()
     site.run("playset rollback")

@@ -8,6 +8,8 @@ import subprocess
 from contextlib import closing
 
 import pytest
+from ledger_contents import everything_in
+from ledger_rows import KEY, ledger_at
 from rollbacks import CANARY, SITE, Site
 
 from pyplay.base.user_key import find_key
@@ -61,10 +63,14 @@ def ignore_secrets(site):
 
 
 def test_a_revision_has_an_ignored_file_only_if_the_apply_has_read_it(site):
+    site.run.environ["PYPLAY_KEY"] = KEY
     unread = ignore_secrets(site)
     good = site.apply("one", "--limit", "a", more=UNDECIDED + "\n        - {include_role: {name: got}, when: false}")
     files = listed(site, good)
     assert {path for path, is_stored in files.items() if not is_stored} == unread
+    with closing(ledger_at(str(site.run.root / ".pyplay/ledger.db"), "default", KEY)) as ledger:
+        everything = everything_in(ledger)
+    assert (CANARY.encode() in everything, b"secrets/staging" in everything) == (False, True)
     assert files["secrets/staging"] is files["vars/tracked.yml"] is True
     site.run.write({"secrets/staging": "newer", "secrets/production": "rotated"})
     site.apply("two", "--limit", "a", more=UNDECIDED)

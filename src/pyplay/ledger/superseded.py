@@ -4,6 +4,8 @@ After `lineinfile` has written the secret A, and then B in its place, two things
 
 - The undo data of the line, with the edits "nothing to A" and "A to B". The one edit "nothing to B" is enough.
 - The implied claim on the file that the task has created, which has the arguments of the first call.
+
+The undo data of an account that pyplay has created has its first password, although a removal deletes the account.
 """
 
 from __future__ import annotations
@@ -16,7 +18,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import Key, Ownership
 from pyplay.ledger.resources.kept import with_texts
 from pyplay.ledger.writer import store_undo_data
 from pyplay.remote.module_utils.undo.edits import revert  # pyright: ignore[reportUnknownVariableType]  # code for hosts
@@ -38,8 +40,10 @@ def drop_superseded(
     """Add the writes for the `selected` of a scope's `entries`. Return the keys whose old edits have to stay."""
     renewed = {entry.key: _with_current_arguments(entry, entries) for entry in selected if entry.is_readable}
     parts_by_file: defaultdict[str, list[_Part]] = defaultdict(list)
-    for entry in renewed.values():
-        if entry.key.kind != "path" and (part := _Part.read(ledger, entry)):
+    for entry in list(renewed.values()):
+        if entry.ownership is Ownership.OWNED and entry.key.kind == "user":
+            renewed[entry.key] = _without_old_password(ledger, entry, transaction)
+        elif entry.key.kind != "path" and (part := _Part.read(ledger, entry)):
             parts_by_file[entry.key.id.file].append(part)
     unmerged: list[Key] = []
     for parts in parts_by_file.values():
@@ -49,6 +53,13 @@ def drop_superseded(
             renewed[part.entry.key] = part.stored(ledger, successors, transaction)
     transaction.put += (entry for key, entry in renewed.items() if entry != entries[key])
     return unmerged
+
+
+def _without_old_password(ledger: Ledger, entry: LedgerEntry, transaction: Transaction) -> LedgerEntry:
+    undo_data = json.loads((entry.kept and ledger.content(entry.kept)) or "{}")
+    if undo_data.pop("password", None) is None:
+        return entry
+    return replace(entry, kept=store_undo_data(ledger.codec, undo_data, entry.secret, transaction))
 
 
 def _with_current_arguments(entry: LedgerEntry, entries: Mapping[Key, LedgerEntry]) -> LedgerEntry:
