@@ -195,3 +195,33 @@ def test_a_listing_of_files_that_cannot_be_made_says_why(site, words, message):
     site.apply("one", "--limit", "a")
     done = site.run("runs", "show", *words)
     assert (done.code != 0, message in done.err) == (True, True), done
+
+
+SENDING = """
+    - hosts: a
+      gather_facts: false
+      tasks:
+        - {command: "{{ playbook_dir }}/files/run", changed_when: false, register: ran}
+        - {synchronize: {src: tree/, dest: "{{ top }}/../tree/", delete: true}, when: WHEN}
+        - {template: {src: app.j2, dest: "{{ top }}/a"}}
+"""
+
+
+@pytest.mark.skipif(not shutil.which("rsync"), reason="needs rsync")
+@pytest.mark.parametrize(("size", "when"), [(1, "true"), (LARGE, "true"), (LARGE, "ran.rc == 0")])
+def test_without_a_checkout_a_rollback_has_local_programs_and_sends_no_incomplete_tree(site, tmp_path, size, when):
+    site.run.environ["PYPLAY_LEDGER_URL"] = str(tmp_path / "shared.db")
+    site.run.write({"site.yml": SENDING.replace("WHEN", when), "files/run": "#!/bin/sh\n"})
+    site.run.write({"files/tree/small": "x", "files/tree/other": "x" * size})
+    for text in ("one", "two"):
+        site.run.write({"app.j2": text})
+        assert site.run("apply", "site.yml", "--auto-approve").code == 0
+    shutil.rmtree(site.run.root)
+    site.run.root = tmp_path / "job"
+    site.run.root.mkdir()
+    if size == LARGE:
+        assert "the revision lacks files/tree/other, which synchronize sends" in site.rollback(code=1).err
+    else:
+        assert "because rsync reads the files as they are now" in site.rollback(code=2).out
+    assert site.files == {"a": "two" if size == LARGE else "one"}
+    assert sorted(path.name for path in (tmp_path / "tree").iterdir()) == ["other", "small"]

@@ -121,7 +121,7 @@ class _Command:
         """Plan and apply `share`. Return the exit code, or None if the user declines."""
         target, members = share.target, self._subject.members(share.target)
         with ExitStack() as stack:
-            revision = _placed(revision, self._settings, self._root, stack)
+            revision, is_unpacked = _placed(revision, self._settings, self._root, stack)
             stored = self._newest.revision and load_revision(self._ledger, self._newest.revision)
             newest = Revision.unpacked(stored).moved_to(revision.root) if stored else revision
             stack.enter_context(chdir(revision.snapshot.directory))
@@ -152,7 +152,7 @@ class _Command:
             self._announce(target, sorted(share.affected - omitted))
             reverts = Reverts(self._ledger, self._subject, share, omitted, with_data=self._own.with_data)
             remark = f"Returns to the plays, although the inventory no longer has it: {join_names(sorted(departed))}."
-            reads = partial(RevisionRecorder, revision.snapshot)
+            reads = partial(RevisionRecorder, revision.snapshot, is_unpacked=is_unpacked)
             how = Rollback(reads, reverts, self._own.check, asking, [remark] if departed else [])
             request = replace(request, limit=HostNames(",".join(sorted(members))))
             caller = replace(caller, warnings=(*caller.warnings, *warnings))
@@ -247,15 +247,18 @@ def revision_of(ledger: Ledger, run: RunRecord) -> Revision:
     raise OptionsError.of("no-revision", f"the revision of run {run.name} {cause}", help=hint)
 
 
-def _placed(revision: Revision, settings: Settings, root: Path, stack: ExitStack) -> Revision:
-    """Return `revision` at the place where it is applied. Directories that it needs exist until `stack` is closed."""
-    here = revision.moved_to(str(root))
+def _placed(revision: Revision, settings: Settings, root: Path, stack: ExitStack) -> tuple[Revision, bool]:
+    """Return `revision` at the place where it is applied, and whether it was unpacked there.
+
+    Directories that it needs exist until `stack` is closed.
+    """
+    here, is_unpacked = revision.moved_to(str(root)), False
     if not settings.ledger_url or Path(here.snapshot.directory, here.options["playbooks"][0]).exists():
         revision = here
     elif not Path(revision.root).is_dir():
         top = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="pyplay-rollback-"))).resolve()
         revision = revision.moved_to(os.path.normpath(top / os.path.relpath(revision.root, revision.top)))
-        records = revision.snapshot.all_records()
+        records, is_unpacked = revision.snapshot.all_records(), True
         for name, content in revision.files.items():
             Path(name).parent.mkdir(parents=True, exist_ok=True)
             Path(name).write_bytes(content)
@@ -268,7 +271,7 @@ def _placed(revision: Revision, settings: Settings, root: Path, stack: ExitStack
                 message = f"the revision needs the directory {directory}, which cannot be created: {error.strerror}"
                 raise AuthorError.of("plan-source", message, help="create that directory") from error
             stack.callback(_remove_if_empty, directory)
-    return revision
+    return revision, is_unpacked
 
 
 def _remove_if_empty(directory: Path) -> None:

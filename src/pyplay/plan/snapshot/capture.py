@@ -26,7 +26,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import path_in_project, recording_in
 from pyplay.plan.model.snapshot import CONTENT, records_of
 from pyplay.plan.model.steps import CONTROLLER, Plan, Step, Verdict
-from pyplay.plan.snapshot.extra_files import ExtraFiles, source_paths
+from pyplay.plan.snapshot.extra_files import ExtraFiles, named_paths, source_paths
 from pyplay.plan.snapshot.observations import LOOKUP_WRITES
 from pyplay.plan.snapshot.replay import Replay
 from pyplay.plan.snapshot.replay_keys import key_of
@@ -48,7 +48,7 @@ def take_snapshot(recorder: Recorder, project: Project, plan: Plan, *, is_saved:
     """Return the snapshot of what `project` read for `plan`, with the extra files added. Raises AuthorError."""
     if isinstance(recorder, RevisionRecorder):  # that has its sources, and must get none from the checkout
         sources = recorder.sources
-        _warn_of_lacking_files(recorder, project, plan)
+        _check_lacking_files(recorder, project, plan)
     else:
         sources = _sources(recorder, project, plan, is_saved=is_saved)
     snapshot = replace(recorder.finish(_playbook_dirs(project), _role_dirs(project), project.secrets), sources=sources)
@@ -70,13 +70,30 @@ def _uncertain_steps(plan: Plan) -> list[Step]:
     return [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
 
 
-def _warn_of_lacking_files(recorder: RevisionRecorder, project: Project, plan: Plan) -> None:
-    """Name the files that a rollback cannot get, and whose need its plan cannot rule out."""
+def _check_lacking_files(recorder: RevisionRecorder, project: Project, plan: Plan) -> None:
+    """Warn of the files that a rollback cannot get, and whose need its plan cannot rule out.
+
+    Raises AuthorError if rsync would send an incomplete tree, since that may delete files on the hosts.
+    """
+    if recorder.is_unpacked and (lacking := recorder.lacking_files(set(_sent_trees(project, plan)))):
+        message = f"the revision lacks {join_names(sorted(map(path_in_project, lacking)))}, which synchronize sends"
+        raise AuthorError.of("plan-source", message, help="run the rollback in a checkout of the project")
     if lacking := recorder.lacking_files(set(_step_paths(project, _uncertain_steps(plan)))):
         names = join_names(sorted(map(path_in_project, lacking)))
         message = f"the revision lacks {names}; a task that needs such a file will fail, after earlier tasks have run"
         hint = "restore the earlier version in the checkout, or fetch the revision's commit"
         project.warn(Diagnostic("lacking-files", message, help=hint, severity=Severity.WARNING))
+
+
+def _sent_trees(project: Project, plan: Plan) -> Iterator[str]:
+    """Yield the paths on the controller that the `synchronize` steps of `plan` may send."""
+    for step in _distinct_steps(plan):
+        if step.transfer is not None:
+            yield from filter(None, [step.transfer.source])
+        elif traits_of(step.action).name == "synchronize":  # it is undecided
+            name = (step.arguments or {}).get("src")
+            directories = (*_role_dirs(project), *_playbook_dirs(project))
+            yield from named_paths(name if isinstance(name, str) else "*", directories, ["files"])
 
 
 def _sources(recorder: Recorder, project: Project, plan: Plan, *, is_saved: bool) -> dict[str, SourceFile]:

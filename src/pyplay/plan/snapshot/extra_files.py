@@ -43,6 +43,7 @@ _FILE_LOOKUP = re.compile(
     rb"|\{%[-+]?\s{0,9}(?:include|import|from|extends)\s([^%]{1,400})"
 )
 _SOURCE = re.compile(rb"""\bsrc(?:: {1,9}|=)(?:['"]([^'"\n]{1,400})|([^\s,}]{1,400}))""")
+_DATA_PATH = re.compile(rb"\b(?:files|templates)/[\w./{*-]{0,400}")  # as in a local command
 _QUOTED = re.compile(rb"""['"]([^'"]+)['"]""")
 _COMPUTED = re.compile(rb"""^\s*[^\s'"]|[~+]""")
 _OWN_DIRECTORY = re.compile(r"\{\{\s*(?:playbook_dir|role_path)\s*\}\}/")
@@ -70,10 +71,13 @@ class ExtraFiles:
 
     def add_project(self, directory: str) -> None:
         """Add the sources of a playbook's directory or of a role."""
-        for name in _listed(directory):
-            is_file_or_plugins = name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")
-            if is_file_or_plugins or name in (*_CODE_FOLDERS, *_DATA_FOLDERS):
-                self.sources.add_tree(os.path.join(directory, name), is_named=name not in _DATA_FOLDERS)
+        names = _listed(directory)
+        files_and_plugins = [
+            name for name in names if name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")
+        ]
+        folders = [name for name in (*_CODE_FOLDERS, *_DATA_FOLDERS) if name in names]
+        for name in (*files_and_plugins, *folders):
+            self.sources.add_tree(os.path.join(directory, name), is_named=name not in _DATA_FOLDERS)
 
     def add_roles(self, directory: str) -> None:
         """Add every role in `directory`."""
@@ -94,7 +98,7 @@ class ExtraFiles:
         folders = [name for name in _DATA_FOLDERS if name == traits.subdir or task.loop_with in _FILE_LOOPS]
         for name in strings_in(sources):
             first_word = name.partition(" ")[0] if traits.text == "command" else name
-            for path in (*_existing(first_word, directories), *_in_folders(first_word, directories, folders)):
+            for path in named_paths(first_word, directories, folders):
                 self.sources.add_tree(path)
 
     def add_named_in_files(self, playbook_dirs: Sequence[str], role_dirs: Sequence[str]) -> None:
@@ -109,8 +113,9 @@ class ExtraFiles:
 
     def _scan(self, path: str, content: bytes) -> None:
         """Note the files that `content` names, and record the environment variables that it looks up."""
-        if path.endswith(_SUFFIXES) and (b"{" in content or b"src" in content):
-            self._mentions += (_Mention(path, name, is_src=False) for name in _looked_up(content))
+        if path.endswith(_SUFFIXES):
+            names = (*_looked_up(content), *map(os.fsdecode, _DATA_PATH.findall(content)))
+            self._mentions += (_Mention(path, name, is_src=False) for name in names)
             names = (os.fsdecode(match[1] or match[2]) for match in _SOURCE.finditer(content))
             self._mentions += (_Mention(path, name, is_src=True) for name in names)
         for match in _ENV_LOOKUP.finditer(content):
@@ -154,6 +159,11 @@ def _known_part(name: str) -> str:
     """Return `name`, or the directory that is known of a template or pattern. That is `.` if none is."""
     known, *unknown = re.split(r"[{*?\[]", _OWN_DIRECTORY.sub("", name), maxsplit=1)
     return os.path.normpath(os.path.dirname(known) if unknown else known)
+
+
+def named_paths(name: str, directories: Sequence[str], folders: Iterable[str]) -> list[str]:
+    """Return the paths that a relative `name` may stand for, in `directories` and in their `folders`."""
+    return [*_existing(name, directories), *_in_folders(name, directories, folders)]
 
 
 def _in_folders(name: str, directories: Sequence[str], folders: Iterable[str]) -> list[str]:

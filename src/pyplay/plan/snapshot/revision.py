@@ -117,7 +117,7 @@ class Revision(NamedTuple):
         records = self.snapshot.records
         programs = (path for path, each in self.snapshot.sources.items() if each.digest and each.status.st_mode & 0o100)
         return [
-            PACK,  # no apply shares a revision without packs, since that may hold files that git ignores
+            bool(self.snapshot.sources),  # an older plan or revision has none, but may hold files that git ignores
             inputs_digest(replace(proposal, snapshot=self.snapshot)),
             sorted(os.path.relpath(path, self.root) for path in programs if path.startswith(self.top)),
             sorted((os.path.relpath(path, self.root), str(link)) for path, link in records_of(records, "readlink")),
@@ -244,12 +244,13 @@ def _written_by(step: Step, host: str, basedir: str) -> Iterator[str]:
 class RevisionRecorder(Recorder):
     """Records a plan that reads the `snapshot` of a revision in place of the checkout.
 
+    If it `is_unpacked`, there is no checkout, and only the files that the revision holds are on disk.
     Raises AuthorError if a file that was too large to store has changed.
     """
 
-    def __init__(self, snapshot: Snapshot) -> None:
+    def __init__(self, snapshot: Snapshot, *, is_unpacked: bool = False) -> None:
         super().__init__()
-        self.sources = snapshot.sources
+        self.sources, self.is_unpacked = snapshot.sources, is_unpacked
         self._replay = Replay(snapshot)
         self.records.update({key: each for key, each in snapshot.records.items() if not isinstance(each, LargeFile)})
 

@@ -97,7 +97,8 @@ class SourceFiles:
 
     def _digest(self, path: str, status: os.stat_result) -> str:
         """Return the digest of a file, or "" for a password, a private key, and a file beyond the limits."""
-        if status.st_size > min(MAX_FILE, self._room) or (status.st_dev, status.st_ino) in self._passwords:
+        limit = min(MAX_FILE, max(self._room, MAX_SMALL_FILE))
+        if status.st_size > limit or (status.st_dev, status.st_ino) in self._passwords:
             return ""
         self._room -= status.st_size
         content = self._content(path)
@@ -122,7 +123,7 @@ class SourceFiles:
         room = _MAX_FOR_APPLY
         for path in candidates:
             source = self._sources[path]
-            if path not in ignored and source.status.st_size <= room:
+            if path not in ignored and (path in self._small or source.status.st_size <= room):
                 with suppress(OSError):
                     content = self._content(path)
                     if hashlib.sha256(content).hexdigest() == source.digest:

@@ -48,6 +48,7 @@ from pyplay.planning.worker.apply.observations import is_removed_by_force
 from pyplay.planning.worker.apply.rereads import Reread, reads_clock, reread_of
 from pyplay.planning.worker.apply.task_checks import TaskChecks, contradiction
 from pyplay.planning.worker.apply.transfers import transfer_differences
+from pyplay.recording.worker.holding import HELD
 from pyplay.recording.worker.item_recorder import ItemRecorder, contacts_host
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 from pyplay.tasks.actions.registry import action_of
@@ -337,6 +338,8 @@ class AppliedItem:
 
     async def _check_transfer(self, call: ActionCall, step: Step) -> None:
         """Note what rsync is about to do. Raises HaltError if `step` does not allow that."""
+        if any(resource.cause == HELD for resource in step.resources):  # a rollback will not make the call
+            return
         answer, now = await dry_run(step.action, self._extra_call(call))
         if answer.get("failed") and step.transfer and step.transfer.is_source_final:
             raise ActionFailed(**{"msg": "", **answer})  # the real call might delete what nobody has seen
