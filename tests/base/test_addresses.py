@@ -1,10 +1,10 @@
 """An address is shown without anything that may be its login."""
 
 import pytest
+from ledger_rows import ledger_at
 
 from pyplay.base.addresses import shown_address
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.store.sql import connect
 
 
 @pytest.mark.parametrize(
@@ -41,5 +41,5 @@ def test_only_the_safe_parts_are_shown(address, shown):
 def test_the_error_of_a_ledger_has_no_part_of_its_password(rest):
     pytest.importorskip("psycopg", reason="the extra `postgres` is not installed")
     with pytest.raises(LedgerError) as caught:
-        connect(f"postgresql://{rest}", "default", None).scopes()
+        ledger_at(f"postgresql://{rest}").scopes()
     assert "Zq7canary" not in str(caught.value.diagnostics)

@@ -16,6 +16,7 @@ RELEASED = public_surface.parse("".join(map(Path.read_text, Path(__file__).with_
 # What was removed on purpose. The changelog gives the upgrade step of each.
 REMOVED_SUBJECTS = re.compile(r"command workspace( new| select)?")
 REMOVED_NAMES = {
+    "command apply": {"--in-playset"},  # it is hidden, only playsets pass it, and it now takes a value
     "plugins ansible.inventory.data": {"EarlierVars", "PluginHost", "PluginHosts", "short_hostname"},
     "plugins ansible.inventory.group": {"safe_group_name"},
     "plugins ansible.playbook.play": {"DEFAULTS"},

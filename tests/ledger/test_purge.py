@@ -7,7 +7,7 @@ import pytest
 from emulated_terminal import EmulatedTerminal
 from ledger_contents import ciphertexts_in, everything_in, in_files
 from ledger_rows import FILE, report
-from secret_site import SecretSite
+from secret_site import SITE, SecretSite
 from starts import PYPLAY
 
 from pyplay.ledger.documents import BASELINE_FILES, VOID, new_run
@@ -157,6 +157,41 @@ def test_edited_lines_lose_their_old_versions_and_can_still_be_reverted(pyplay, 
     site.run("drift")
     site.run("destroy", "site.yml", "--auto-approve")
     assert path.read_text() == original
+
+
+@pytest.mark.long
+def test_a_line_forgets_the_text_of_its_neighbours_and_still_finds_its_place(pyplay):
+    site = SecretSite(pyplay)
+    path = site.host / "conf"
+    path.write_text(f"same\nother\n{LEAKED}\ndeleted\nlast {LEAKED}")
+    playbook = f"""
+    - hosts: localhost
+      gather_facts: false
+      tasks:
+        - lineinfile: {{path: {path}, line: deleted, state: absent}}
+        - blockinfile: {{path: {path}, block: same, insertafter: other}}
+    """
+    pyplay.write({"site.yml": playbook})
+    first = site.apply(CURRENT)
+    assert holds(site, LEAKED)
+    site.run(*PURGE, first)
+    assert not holds(site, LEAKED)
+    site.run("destroy", "site.yml", "--auto-approve")
+    assert path.read_text().startswith(f"same\nother\n{LEAKED}\n")
+
+
+@pytest.mark.long
+def test_a_purge_names_the_hosts_that_have_missed_the_newest_revision(pyplay):
+    site = SecretSite(pyplay)
+    pyplay.write(
+        {"site.yml": SITE.replace("hosts: localhost", "hosts: all").replace("/host/", "/host/{{ inventory_hostname }}")}
+    )
+    hosts = "-i", "a,b", "-c", "local"
+    site.apply(LEAKED, *hosts)
+    site.apply(CURRENT, *hosts, "--limit", "a")
+    assert "Kept: old arguments of site.yml on b," in site.run(*PURGE).out
+    site.apply(CURRENT, *hosts, "--limit", "b")
+    assert ("old arguments" in site.run(*PURGE).out, holds(site, LEAKED)) == (False, False)
 
 
 def test_the_records_of_a_replaced_machine_go(ledger):

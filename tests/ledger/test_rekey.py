@@ -3,6 +3,7 @@
 import io
 import json
 import pickle
+import subprocess
 from contextlib import closing
 from functools import partial
 
@@ -203,3 +204,16 @@ def test_mistakes_are_refused_and_other_workspaces_are_named(pyplay):
     assert "was rekeyed" in rekey("newer.key", 1).err
     site.key = site.host.with_name("new.key").read_text().strip()
     assert "former key" in rekey("old.key", 5).err
+
+
+@pytest.mark.long
+def test_a_job_that_still_has_the_old_key_does_not_block_a_rollback(pyplay):
+    site = SecretSite(pyplay)
+    subprocess.run(["git", "init", "-q"], cwd=site.project, check=True)
+    site.apply("first")
+    site.apply("second")
+    assert "Move new.key out of the git repository" in site.run("ledger", "rekey", "--new-key-file", "new.key").out
+    site.run("apply", "site.yml", "--auto-approve", code=1)
+    site.key = (site.project / "new.key").read_text()
+    site.run("rollback", "--auto-approve")
+    assert site.token() == "first"

@@ -81,7 +81,7 @@ def test_the_ledger_has_only_the_ignored_files_that_an_apply_has_read(site):
     site.environ["PYPLAY_KEY"] = Path("new-key").read_text()
     shutil.rmtree(".pyplay/playsets")  # as in another checkout
     Path("app/unread.key").unlink()
-    site.run("playset rollback")
+    assert "lacks the ignored files unread.key" in site.run("playset rollback")
     site.write({"app/unread.key": "canary"})
     assert "rolled back: app-1" in site.run("playset sync")
     assert files() == ["first"]

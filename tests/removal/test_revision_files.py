@@ -18,7 +18,8 @@ from pyplay.plan.snapshot.source_files import MAX_SMALL_FILE, MAX_SMALL_TREE
 
 pytestmark = pytest.mark.long
 
-LARGE = MAX_SMALL_FILE + 1
+LARGE = MAX_SMALL_FILE + 1  # for a file of a directory
+TOO_LARGE = MAX_SMALL_TREE + 1  # even for a file that a task names
 SWITCHED = """
     - hosts: a
       gather_facts: false
@@ -86,7 +87,7 @@ def test_a_saved_plan_has_no_ignored_file_that_it_has_not_read(site):
     assert CANARY not in ascii(read_proposal(str(site.run.root / "../plan"), find_key(key)).snapshot)
     site.run.write({"secrets/staging": "edited"})
     done = site.run("apply", "../plan", **key)
-    assert (done.code, "changed after planning" in done.out, "a.secret" in site.files) == (2, True, False)
+    assert (done.code, "changed after planning" in done.out, "a.secret" in site.files) == (6, True, False)
 
 
 def test_an_apply_reads_an_ignored_file_that_another_job_has_written_again(site):
@@ -121,7 +122,9 @@ def test_the_ignored_variables_of_a_host_that_a_revision_never_reached_do_not_st
 
 def test_only_small_files_that_a_task_can_name_are_stored(site):
     many = {f"files/many/{number}": "x" * MAX_SMALL_FILE for number in range(MAX_SMALL_TREE // MAX_SMALL_FILE + 1)}
-    site.run.write(many | {"files/unnamed": "x", "files/named": "x", "files/app/1": "1" * LARGE, "files/app/notes": ""})
+    site.run.write(
+        many | {"files/unnamed": "x", "files/named": "x" * LARGE, "files/app/1": "1" * LARGE, "files/app/notes": ""}
+    )
     site.run.write({"files/app/2": "2" * LARGE})
     tasks = """- {copy: {src: "app/{{ 1 }}", dest: "{{ f }}.app"}}
         - {copy: {src: "{{ item }}", dest: "{{ f }}"}, when: false, with_fileglob: [named, many/*]}"""
@@ -145,14 +148,14 @@ def test_a_new_revision_shares_the_variables_of_the_hosts_that_it_does_not_read(
 
 def release_twice(site, *, in_git):
     """The good apply has skipped the task that reads `files/data`, and its rollback runs it."""
-    site.run.write({"files/data": "1" * LARGE, "../switch": "off", "../top/data": "1" * LARGE})
+    site.run.write({"files/data": "1" * TOO_LARGE, "../switch": "off", "../top/data": "1" * TOO_LARGE})
     site.run.write({"site.yml": SWITCHED, "app.j2": "one"})
     if in_git:
         commit(site)
     assert site.run("apply", "site.yml", "--auto-approve").code == 0
     good = site.files
     assert listed(site)["files/data"] is False
-    site.run.write({"files/data": "2" * LARGE, "../switch": "on", "app.j2": "two"})
+    site.run.write({"files/data": "2" * TOO_LARGE, "../switch": "on", "app.j2": "two"})
     assert site.run("apply", "site.yml", "--auto-approve").code == 0
     return good
 
@@ -166,9 +169,9 @@ def test_a_rollback_takes_a_large_file_from_git(site):
 def test_a_rollback_that_lacks_a_file_says_so_before_it_changes_anything(site):
     good = release_twice(site, in_git=False)
     bad = site.files
-    assert "files/data is not stored in the revision" in site.rollback(code=2).out
+    assert "the revision lacks files/data, so nothing is rolled back" in site.rollback(code=1).err
     assert site.files == bad
-    site.run.write({"files/data": "1" * LARGE})
+    site.run.write({"files/data": "1" * TOO_LARGE})
     site.rollback()
     assert site.files == good
 
@@ -225,3 +228,51 @@ def test_without_a_checkout_a_rollback_has_local_programs_and_sends_no_incomplet
         assert "because rsync reads the files as they are now" in site.rollback(code=2).out
     assert site.files == {"a": "two" if size == LARGE else "one"}
     assert sorted(path.name for path in (tmp_path / "tree").iterdir()) == ["other", "small"]
+
+
+OPTIONAL = """- {command: echo staging, register: stage}
+        - copy:
+            content: "{{ lookup('file', 'secrets/' ~ stage.stdout, errors='ignore') or 'default' }}"
+            dest: "{{ f }}.secret\""""
+
+
+@pytest.mark.parametrize("content", ["read", "edited"])
+def test_a_saved_plan_takes_an_ignored_file_from_the_checkout_of_its_apply_or_stops(site, tmp_path, content):
+    ignore_secrets(site)
+    site.run.write({"site.yml": SITE.replace("# more", OPTIONAL)})
+    assert site.run("plan", "site.yml", "--limit", "a", "--out", "../plan").code == 0
+    job = shutil.copytree(site.run.root, tmp_path / "job", symlinks=True)
+    shutil.rmtree(site.run.root / "secrets")
+    site.run.root = job
+    site.run.write({"secrets/staging": content})
+    done = site.run("apply", "../plan")
+    if content == "read":
+        assert (done.code, site.files["a.secret"]) == (0, "read"), done
+    else:
+        assert (done.code, "is not stored in the plan" in done.out, "a.secret" in site.files) == (6, True, False), done
+
+
+HANDLING = """
+    - hosts: a
+      gather_facts: false
+      tasks: [{template: {src: app.j2, dest: "{{ top }}/a"}, notify: Load}]
+      handlers: [HANDLER]
+"""
+
+
+@pytest.mark.parametrize(
+    "handler",
+    [
+        """{name: Load, shell: "echo {{ lookup('file', 'load.local', errors='ignore') }} >{{ top }}/loaded"}""",
+        "{name: Load, script: load.local}",
+    ],
+)
+def test_a_rollback_changes_nothing_if_a_handler_needs_a_file_that_it_lacks(site, handler):
+    site.run.write({"site.yml": HANDLING.replace("HANDLER", handler), ".gitignore": "*.local"})
+    site.run.write({"app.j2": "one", "../top/a": "one", "files/load.local": "#!/bin/sh\n# one"})
+    commit(site)
+    assert site.run("apply", "site.yml", "--auto-approve").code == 0
+    site.run.write({"app.j2": "two", "files/load.local": "#!/bin/sh\n# two"})
+    assert site.run("apply", "site.yml", "--auto-approve").code == 0
+    assert "the revision lacks files/load.local" in site.rollback(code=1).err
+    assert site.files["a"] == "two"

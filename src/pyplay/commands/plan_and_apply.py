@@ -188,10 +188,12 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
     """Apply a plan, and return the exit code. A new plan is shown and needs approval. Raises AuthorError."""
     try:
         return _apply(request, caller)
-    except AuthorError, KeyboardInterrupt:
+    except (AuthorError, KeyboardInterrupt) as error:
         from pyplay.commands.rollback_subject import note_rejected_apply  # noqa: PLC0415
 
-        note_rejected_apply(request.run or RunRequest.of(request.overrides or {}))
+        # A job with the wrong key cannot roll back either.
+        if not (isinstance(error, AuthorError) and error.diagnostics[0].code == "ledger-key"):
+            note_rejected_apply(request.run or RunRequest.of(request.overrides or {}))
         raise
 
 

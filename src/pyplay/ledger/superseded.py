@@ -1,8 +1,9 @@
 """Remove from the entries of a scope the old values that outlive the change records of their runs.
 
-After `lineinfile` has written the secret A, and then B in its place, two things still hold A:
+After `lineinfile` has written the secret A, and then B in its place, three things still hold A:
 
 - The undo data of the line, with the edits "nothing to A" and "A to B". The one edit "nothing to B" is enough.
+- The undo data of the lines next to it, which need only a digest to find their places.
 - The implied claim on the file that the task has created, which has the arguments of the first call.
 
 The undo data of an account that pyplay has created has its first password, although a removal deletes the account.
@@ -13,7 +14,6 @@ from __future__ import annotations
 import json
 import zlib
 from base64 import b64decode
-from collections import defaultdict
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
@@ -21,7 +21,7 @@ from pyplay.base.source.shapes import is_list
 from pyplay.ledger.model import Key, Ownership
 from pyplay.ledger.resources.kept import with_texts
 from pyplay.ledger.writer import store_undo_data
-from pyplay.remote.module_utils.undo.edits import revert  # pyright: ignore[reportUnknownVariableType]  # code for hosts
+from pyplay.remote.module_utils.undo.edits import hidden, revert  # pyright: ignore[reportUnknownVariableType]  # code for hosts
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
 
 if TYPE_CHECKING:
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 
 type _Call = list[dict[str, Any]]
 """The edits of one module call. See `remote.module_utils.undo.edits`."""
+_OTHER_LINES = ("above", "below", "unended", "ended")
 
 
 def drop_superseded(
@@ -39,18 +40,14 @@ def drop_superseded(
 ) -> list[Key]:
     """Add the writes for the `selected` of a scope's `entries`. Return the keys whose old edits have to stay."""
     renewed = {entry.key: _with_current_arguments(entry, entries) for entry in selected if entry.is_readable}
-    parts_by_file: defaultdict[str, list[_Part]] = defaultdict(list)
+    unmerged: list[Key] = []
     for entry in list(renewed.values()):
         if entry.ownership is Ownership.OWNED and entry.key.kind == "user":
             renewed[entry.key] = _without_old_password(ledger, entry, transaction)
         elif entry.key.kind != "path" and (part := _Part.read(ledger, entry)):
-            parts_by_file[entry.key.id.file].append(part)
-    unmerged: list[Key] = []
-    for parts in parts_by_file.values():
-        successors: dict[str, str] = {}
-        unmerged += [part.entry.shown for part in parts if not part.merge(successors)]
-        for part in parts:
-            renewed[part.entry.key] = part.stored(ledger, successors, transaction)
+            if not part.merge():
+                unmerged.append(entry.shown)
+            renewed[entry.key] = part.stored(ledger, transaction)
     transaction.put += (entry for key, entry in renewed.items() if entry != entries[key])
     return unmerged
 
@@ -94,26 +91,21 @@ class _Part:
         except LookupError, TypeError, ValueError, RecursionError, zlib.error:
             return None
 
-    def merge(self, successors: dict[str, str]) -> bool:
-        """Make one call of all, and return whether that is possible. Add each line that goes to `successors`."""
+    def merge(self) -> bool:
+        """Make one call of all, and return whether that is possible."""
         if len(self._calls) <= 1:
             return True
         first, *later = self._calls
         if len(first) != 1 or not (versions := _versions(first[0]["new"], later)):
             return False
-        *earlier, current = versions
-        for lines in earlier:
-            # A line without a known successor is replaced with an empty one, which matches no better.
-            in_their_place = current if len(lines) == len(current) else [""] * len(lines)
-            successors |= {old: new for old, new in zip(lines, in_their_place, strict=True) if old not in current}
-        merged: dict[str, Any] = {**first[0], "new": current}
+        merged: dict[str, Any] = {**first[0], "new": versions[-1]}
         self._calls = [[merged]]
         return True
 
-    def stored(self, ledger: Ledger, successors: Mapping[str, str], transaction: Transaction) -> LedgerEntry:
-        """Return the entry with the merged edits, whose neighbouring lines are replaced with their `successors`."""
+    def stored(self, ledger: Ledger, transaction: Transaction) -> LedgerEntry:
+        """Return the entry with the merged edits, and with digests in place of other lines of the file."""
         calls: list[_Call] = [
-            [edit | {side: successors.get(edit[side], edit[side]) for side in ("above", "below")} for edit in call]
+            [edit | {key: hidden(edit[key]) for key in _OTHER_LINES if edit.get(key)} for edit in call]
             for call in self._calls
         ]
         if calls == self._stored_calls:
@@ -127,7 +119,14 @@ def _unpacked(packed: str) -> Any:
 
 
 def _is_edit(edit: Any) -> bool:
-    lines = *edit["old"], *edit["new"], edit["above"] or "", edit["below"] or ""
+    lines = (
+        *edit["old"],
+        *edit["new"],
+        edit["above"] or "",
+        edit["below"] or "",
+        edit.get("unended", ""),
+        edit.get("ended", ""),
+    )
     has_lists = is_list(edit["old"]) and is_list(edit["new"])
     return has_lists and isinstance(edit["at"], int) and all(isinstance(line, str) for line in lines)
 

@@ -352,7 +352,7 @@ class Project:
         ]
         excluded = {Path(os.path.realpath(file)) for file in files if file}
         directory = self._private_directory / playset.name / "snapshots"
-        return Snapshots(self.ledger, directory, self.path.parent, repositories, excluded)
+        return Snapshots(self.ledger, directory, self.path.parent, repositories, excluded, warn=self.context.warn)
 
 
 def _token_files(value: Any) -> list[str]:

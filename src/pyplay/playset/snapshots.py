@@ -13,10 +13,11 @@ import json
 import os
 import shutil
 import tempfile
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.lfs import find_pointer
 from pyplay.base.source.git import ignored_files
 from pyplay.ledger.documents import REVISION
@@ -25,9 +26,10 @@ from pyplay.playset.commit_files import CommitFiles
 from pyplay.playset.definition.model import DAY
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.values import digest
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Iterator, Mapping
+    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping
 
     from pyplay.ledger.revisions import StoredRevision
     from pyplay.ledger.store.sql import Ledger
@@ -48,8 +50,16 @@ class Snapshots:
     """
 
     def __init__(
-        self, ledger: Ledger, directory: Path, project: Path, repositories: Repositories, excluded: Collection[Path]
+        self,
+        ledger: Ledger,
+        directory: Path,
+        project: Path,
+        repositories: Repositories,
+        excluded: Collection[Path],
+        *,
+        warn: Callable[[Diagnostic], None],
     ) -> None:
+        self._warn = warn
         self._ledger, self._directory, self._project, self._repositories = ledger, directory, project, repositories
         self._excluded = set(excluded)
         self._taken: dict[tuple[str | None, ...], tuple[str, str]] = {}
@@ -86,12 +96,32 @@ class Snapshots:
         if not directory.is_dir() and application.commit:
             self._take_from_git({**application.spec["playbook"], "revision": application.commit})
         if not directory.is_dir() and (stored := load_revision(self._ledger, self._name_of(application.snapshot))):
-            _unpack(directory, *_completed(stored, self._root_of(application)))
+            _unpack(directory, *self._completed(stored, application))
         if not directory.is_dir():
             message = f"the snapshot of revision {application.revision[:8]} is not in {self._directory} or the ledger"
             hint = "use the checkout that synced that revision, or restore the playbook's files and sync"
             raise PlaysetError.of("playset-snapshot", message, help=hint)
         return directory
+
+    def _completed(self, stored: StoredRevision, application: Application) -> tuple[dict[str, int], dict[str, bytes]]:
+        """Return the modes and contents of a revision. An ignored file that no apply has read is the checkout's."""
+        modes: dict[str, int] = {}
+        files, root = dict(stored.files), self._root_of(application)
+        lacking: list[str] = []
+        for name, details in json.loads(stored.manifest).items():
+            modes[name], checksum = (details, "") if name in files else details
+            if checksum in stored.contents:
+                files[name] = stored.contents[checksum]
+            elif checksum:
+                with suppress(OSError):
+                    files[name] = (root / name).read_bytes()
+                if name not in files or hashlib.sha256(files[name]).hexdigest() != checksum:
+                    lacking.append(name)
+        if lacking:
+            message = f"revision {application.revision[:8]} lacks the ignored files {join_names(lacking)}"
+            hint = "no apply of it has read them; it now has them as this checkout does"
+            self._warn(Diagnostic("lacking-files", message, help=hint, severity=Severity.WARNING))
+        return modes, files
 
     def _name_of(self, snapshot: str) -> str:
         return playset_revision(self._directory / snapshot)
@@ -187,19 +217,6 @@ def _without_ignored(modes: Mapping[str, int], files: Mapping[str, bytes], root:
     kept = {name: content for name, content in files.items() if paths[name] not in ignored}
     others = {name: [modes[name], hashlib.sha256(files[name]).hexdigest()] for name in files if name not in kept}
     return json.dumps({**modes, **others}), kept
-
-
-def _completed(stored: StoredRevision, root: Path) -> tuple[dict[str, int], dict[str, bytes]]:
-    """Return the modes and contents of a revision. An ignored file that no apply has read is as `root` has it now."""
-    modes: dict[str, int] = {}
-    files = dict(stored.files)
-    for name, details in json.loads(stored.manifest).items():
-        modes[name], checksum = (details, "") if name in files else details
-        if checksum in stored.contents:
-            files[name] = stored.contents[checksum]
-        elif checksum and (root / name).is_file():
-            files[name] = (root / name).read_bytes()
-    return modes, files
 
 
 def _unpack(target: Path, modes: Mapping[str, int], files: Mapping[str, bytes]) -> None:

@@ -11,15 +11,15 @@ import time
 from typing import Any
 
 import pytest
+from ledger_rows import ledger_at
 from waiting import shell_wait, wait_until
 
 from pyplay.ledger import locks
 from pyplay.ledger.errors import LockedError
-from pyplay.ledger.store.sql import connect
 
 
 def test_locks_are_retaken_after_a_suspension_unless_another_has_them(tmp_path: Any, monkeypatch: Any) -> None:
-    ledger, real_time = connect(str(tmp_path / "ledger.db"), "default", None), time.time
+    ledger, real_time = ledger_at(tmp_path / "ledger.db"), time.time
     with locks.Locks(ledger, "apply") as ours, locks.Locks(ledger, "destroy") as theirs:
         ours.take(["a"])
         ledger.unlock(ours.holder.id)

@@ -28,7 +28,7 @@ from pyplay.plan.model.snapshot import CONTENT, records_of
 from pyplay.plan.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.plan.snapshot.extra_files import ExtraFiles, named_paths, source_paths
 from pyplay.plan.snapshot.observations import LOOKUP_WRITES
-from pyplay.plan.snapshot.replay import Replay
+from pyplay.plan.snapshot.replay import HOW_TO_SUPPLY, Replay
 from pyplay.plan.snapshot.replay_keys import key_of
 from pyplay.plan.snapshot.revision import RevisionRecorder
 from pyplay.report.shown import join_names
@@ -71,18 +71,23 @@ def _uncertain_steps(plan: Plan) -> list[Step]:
 
 
 def _check_lacking_files(recorder: RevisionRecorder, project: Project, plan: Plan) -> None:
-    """Warn of the files that a rollback cannot get, and whose need its plan cannot rule out.
+    """Raise AuthorError if a rollback needs a file that it cannot get. Warn if its plan cannot tell."""
 
-    Raises AuthorError if rsync would send an incomplete tree, since that may delete files on the hosts.
-    """
+    def lacks(paths: Iterable[str]) -> str:
+        return f"the revision lacks {join_names(sorted(map(path_in_project, paths)))}"
+
+    # With an incomplete tree, rsync may delete files on the hosts.
     if recorder.is_unpacked and (lacking := recorder.lacking_files(set(_sent_trees(project, plan)))):
-        message = f"the revision lacks {join_names(sorted(map(path_in_project, lacking)))}, which synchronize sends"
-        raise AuthorError.of("plan-source", message, help="run the rollback in a checkout of the project")
-    if lacking := recorder.lacking_files(set(_step_paths(project, _uncertain_steps(plan)))):
-        names = join_names(sorted(map(path_in_project, lacking)))
-        message = f"the revision lacks {names}; a task that needs such a file will fail, after earlier tasks have run"
-        hint = "restore the earlier version in the checkout, or fetch the revision's commit"
-        project.warn(Diagnostic("lacking-files", message, help=hint, severity=Severity.WARNING))
+        hint = "run the rollback in a checkout of the project"
+        raise AuthorError.of("plan-source", f"{lacks(lacking)}, which synchronize sends", help=hint)
+    steps = _uncertain_steps(plan)
+    lacking = recorder.lacking_files(set(_step_paths(project, steps)))
+    named = _step_paths(project, (step for step in steps if not step.is_expected_idle))
+    if needed := recorder.missed_files().union(set(lacking).intersection(named)):
+        raise AuthorError.of("plan-source", f"{lacks(needed)}, so nothing is rolled back", help=HOW_TO_SUPPLY)
+    if lacking:
+        message = f"{lacks(lacking)}; a host that needs such a file will stop, after its earlier tasks have run"
+        project.warn(Diagnostic("lacking-files", message, help=HOW_TO_SUPPLY, severity=Severity.WARNING))
 
 
 def _sent_trees(project: Project, plan: Plan) -> Iterator[str]:
@@ -191,10 +196,11 @@ def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Gener
     )
     started_in = Path.cwd()
     planned_in = Path(snapshot.directory)
+    checkouts = [str(directory) for directory in (started_in, *started_in.parents)]
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-apply-") as task_log,
         contextlib.chdir(planned_in if os.access(planned_in, os.X_OK) else "."),
-        (replay := Replay(snapshot, task_log.name if writes_here else "")).installed(),
+        (replay := Replay(snapshot, task_log.name if writes_here else "", checkouts)).installed(),
         recording_in(_checkout_of(plan, playbooks, planned_in, started_in), planned_in),
     ):
         try:

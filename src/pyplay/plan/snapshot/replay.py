@@ -50,9 +50,15 @@ from pyplay.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.view import SnapshotView
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 _HOW_TO_CONTINUE = "after an edit, apply again; if a command writes the file, name it there, or make git ignore it"
+_NOT_IN_PLAN = "is not stored in the plan, and changed after planning"
+_NOT_IN_REVISION = "is not stored in the revision, and may have changed since"
+HOW_TO_SUPPLY = (
+    "put the earlier version into the checkout, or fetch the revision's commit; "
+    "otherwise use `pyplay undo`, or apply the earlier project with --prune"
+)
 _ABSENT = Failure(errno.ENOENT)
 _VARIABLE_FOLDERS = frozenset({"group_vars", "host_vars"})
 
@@ -70,13 +76,15 @@ class Replay(SnapshotView):
 
     There is a `task_log` if the plan has tasks that write files on the controller. Their files are read from disk.
     `changed` has the author of each changed path that was read. If that is unknown, the path is *disputed*: the reader
-    has got the plan's copy, but its host must stop.
+    has got the plan's copy, but its host must stop. So is a file that the snapshot lacks, because a task may ignore
+    that error. `checkouts` may stand for the plan's directory, and have such a file.
 
     For a large file that the plan has read, the snapshot holds only a digest. Raises AuthorError if that has changed.
     """
 
-    def __init__(self, snapshot: Snapshot, task_log: str = "") -> None:
+    def __init__(self, snapshot: Snapshot, task_log: str = "", checkouts: Sequence[str] = ()) -> None:
         super().__init__(snapshot)
+        self._checkouts = checkouts
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns = int(snapshot.began.timestamp() * 1e9)
         self._supplied = {os.path.join(place, ""): since for place, since in records_of(snapshot.records, SUPPLIED)}
@@ -87,6 +95,8 @@ class Replay(SnapshotView):
         # The sources that the plan has not read and a revision does not keep, and those that the apply has read.
         unkept = (path for path, source in snapshot.sources.items() if source.digest and not source.is_small)
         self._unread = {path for path in unkept if f"{CONTENT} {path}" not in snapshot.records}
+        self.may_lack_files = bool(self._supplied or self._unread)
+        self._lacking: set[str] = set()
         self._read: list[str] = []
         self._reported = 0
         self._authors: dict[tuple[str, _Fingerprint], Author] = {}
@@ -110,16 +120,29 @@ class Replay(SnapshotView):
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         """Return the plan's record of this `kind` of read for `path`, or None to read from disk."""
-        if function is _is_disputed:
-            return self.changed.get(path) is Author.UNKNOWN
+        if function is _dispute:
+            return self._dispute_of(path)
         if path and f"{kind} {path}" not in self.records:
             path = os.path.normpath(path)
-        record = self._record(kind, path)
-        if isinstance(record, SourceFile):
-            record = self.records[f"{kind} {path}"] = self._fetched(path, record.digest)
+        try:
+            record = self._record(kind, path)
+            if isinstance(record, SourceFile):
+                record = self.records[f"{kind} {path}"] = self._fetched(path, record.digest)
+        except AuthorError, OSError:
+            self._lacking.update([os.path.normpath(path)] if kind == CONTENT else [])
+            raise
         if kind == CONTENT and record is not None:
             self.add_records({path: None})
         return record
+
+    def _dispute_of(self, path: str) -> tuple[str, ...]:
+        if path in self._lacking and self._supplied:
+            return f"{path} {_NOT_IN_REVISION}", HOW_TO_SUPPLY
+        if path in self._lacking:
+            return f"{path} {_NOT_IN_PLAN}", "apply the plan in a checkout that has the planned version of the file"
+        if self.changed.get(path) is Author.UNKNOWN:
+            return f"{path} changed during the apply, but no task is known to have written it", _HOW_TO_CONTINUE
+        return ()
 
     def _fetched(self, path: str, digest: str) -> bytes:
         """Return the content of a file of which the snapshot has only the `digest`. Raises like `_unrecorded`."""
@@ -134,10 +157,12 @@ class Replay(SnapshotView):
         return Path(path).read_bytes() if os.path.isfile(path) else b""
 
     def _copies(self, path: str) -> Iterator[bytes]:
-        """Yield the file `path` as the checkout has it, and as the commit of a revision has it."""
-        with suppress(OSError):
-            if os.path.isfile(path) and os.stat(path).st_size <= MAX_FILE:
-                yield Path(path).read_bytes()
+        """Yield the file `path` as each checkout has it, and as the commit of a revision has it."""
+        relative = os.path.relpath(path, self._directory)
+        for copy in (path, *(os.path.join(checkout, relative) for checkout in self._checkouts)):
+            with suppress(OSError):
+                if os.path.isfile(copy) and os.stat(copy).st_size <= MAX_FILE:
+                    yield Path(copy).read_bytes()
         for top, commit in self._commits:
             content = git_output(top, "cat-file", "--filters", f"{commit}:{os.path.relpath(path, top)}")
             yield from () if content is None else (content,)
@@ -301,14 +326,13 @@ class Replay(SnapshotView):
 def disputed_lines(paths: Iterable[str]) -> list[str]:
     """Return the lines that stop a host which has read `paths`, or [] if none of them is disputed."""
     with inputs.watching_paths(None):  # a cluster's worker asks the controller
-        disputed = sorted(path for path in paths if inputs.view().query_path(_is_disputed, path))
-    lines = [f"{path} changed during the apply, but no task is known to have written it" for path in disputed[:5]]
-    return lines and [*lines, _HOW_TO_CONTINUE]
+        reasons = sorted(filter(None, (inputs.view().query_path(_dispute, path) for path in paths)))[:5]
+    return [*(reason for reason, _ in reasons), *dict.fromkeys(advice for _, advice in reasons)]
 
 
-def _is_disputed(_path: str) -> bool:
-    """A kind of read that only `Replay` answers."""
-    return False
+def _dispute(_path: str) -> tuple[str, ...]:
+    """A kind of read that only `Replay` answers: why a path is disputed, and what to do."""
+    return ()
 
 
 def _fingerprint(path: str) -> _Fingerprint:
@@ -329,11 +353,8 @@ def _names(path: str) -> set[str]:
 
 
 def _stale_error(path: str) -> OSError:
-    return OSError(
-        errno.ESTALE, "the file is not stored in the plan, and changed after planning; make a new plan", path
-    )
+    return OSError(errno.ESTALE, f"the file {_NOT_IN_PLAN}; make a new plan", path)
 
 
 def _newer_error(path: str) -> AuthorError:
-    message = f"{path} is not stored in the revision, and may have changed since"
-    return AuthorError.of("plan-source", message, help="check that revision out, and apply it with --prune")
+    return AuthorError.of("plan-source", f"{path} {_NOT_IN_REVISION}", help=HOW_TO_SUPPLY)

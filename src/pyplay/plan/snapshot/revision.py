@@ -56,6 +56,7 @@ if TYPE_CHECKING:
 PACK = "pack"
 """The kind of stored file that holds `sources`."""
 _LONG_LISTING = 256
+_MISSED = "missed"
 _DECIDING = ("connection", "user", "become", "become_user", "become_method", "force_handlers")
 """With the playbooks, the inventory and `-e`, these options tell one revision from another."""
 _FILE_OPTIONS = ("private_key", "connection_password_file", "become_password_file", "vault_password_file", "vault_id")
@@ -254,6 +255,10 @@ class RevisionRecorder(Recorder):
         self._replay = Replay(snapshot)
         self.records.update({key: each for key, each in snapshot.records.items() if not isinstance(each, LargeFile)})
 
+    def missed_files(self) -> set[str]:
+        """Return the files that the plan has tried to read, and could not get."""
+        return {path for path, _ in records_of(self.records, _MISSED)}
+
     def lacking_files(self, trees: Collection[str]) -> list[str]:
         """Return the files at or below the paths `trees` that neither the revision, the checkout nor git has."""
         lacking: list[str] = []
@@ -270,7 +275,11 @@ class RevisionRecorder(Recorder):
         return super()._of_path(kind, path, lambda path: self._replay.query_path(function, path))
 
     def _read(self, path: str) -> bytes | LargeFile:
-        content = self._replay.content(path)
+        try:
+            content = self._replay.content(path)
+        except AuthorError:
+            self._add(f"{_MISSED} {path}", None)  # the task may ignore the error
+            raise
         return content if isinstance(content, bytes) else super()._read(path)
 
     def _variable(self, name: str) -> str | None:

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 MAX_SMALL_FILE = 64 << 10
 MAX_SMALL_TREE = 1 << 20
-"""A revision keeps the small files of a named directory if together they are no larger than this."""
+"""A revision keeps a named file, or the small files of a named directory, up to this size in total."""
 _MAX_FOR_APPLY = 64 << 20
 _MAX_PATHS = 50_000
 _SKIPPED_NAMES = (".git", "__pycache__")
@@ -60,7 +60,7 @@ class SourceFiles:
         sizes = {each: self._sources[each].status.st_size for each in self._files(path, is_top=True)}
         if is_named:
             self._named_trees.add(path)
-            small = {each: size for each, size in sizes.items() if size <= MAX_SMALL_FILE}
+            small = {each: size for each, size in sizes.items() if size <= MAX_SMALL_FILE or each == path}
             if sum(small.values()) <= MAX_SMALL_TREE:
                 self._small.update(small)
 

@@ -23,15 +23,17 @@ if TYPE_CHECKING:
 
 _PATHS_PER_PACK = 32
 _MAX_PACKS = 64
+_MAX_SHARING_BYTES = 16 << 10  # a larger content gets a pack of its own
 
 
 def packs_of(sources: Mapping[str, SourceFile], top: str) -> list[bytes]:
     """Return the packs of `sources`. `top` is the directory of the repository."""
     count = min(1 << (len(sources) // _PATHS_PER_PACK).bit_length(), _MAX_PACKS)  # it changes only when they double
-    groups: defaultdict[int, dict[str, SourceFile]] = defaultdict(dict)
+    groups: defaultdict[int | str, dict[str, SourceFile]] = defaultdict(dict)
     for path in sorted(sources):
         name = path.removeprefix(f"{top}/")
-        groups[zlib.crc32(os.fsencode(name)) % count][name] = sources[path]
+        is_large = len(sources[path].content or b"") > _MAX_SHARING_BYTES
+        groups[name if is_large else zlib.crc32(os.fsencode(name)) % count][name] = sources[path]
     return [_pack(group) for group in groups.values()]
 
 

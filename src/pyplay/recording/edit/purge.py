@@ -70,6 +70,13 @@ def purge(
     return 0
 
 
+def _hosts_behind(runs: Sequence[RunRecord]) -> set[str]:
+    """Return the hosts of `runs` on which no apply of their newest revision has completed."""
+    newest = next((run.revision for run in reversed(runs) if run.revision), None)
+    completed = (set(run.seen).difference(run.incomplete) for run in runs if run.revision == newest)
+    return {host for run in runs if run.revision for host in run.seen}.difference(*completed)
+
+
 class Purge:
     """What a purge deletes: the runs `names`, or else all but the newest `keep` of each stack, or only of `stack`.
 
@@ -134,6 +141,7 @@ class Purge:
 
     def _read_entries(self, stack: str | None) -> None:
         self._without_claims = set(self._ledger.stacks())  # of those that have ever had one
+        self._hosts: defaultdict[str, set[str]] = defaultdict(set)  # by stack
         self._left: list[LedgerEntry] = []
         self._with_original: list[Key] = []
         self._with_old_edits: list[Key] = []
@@ -142,6 +150,8 @@ class Purge:
             selected = [entry for entry in entries.values() if matches(entry, (), stack)]
             managed = [entry for entry in selected if entry.claims]
             self._without_claims.difference_update(claim.stack for entry in managed for claim in entry.claims)
+            for claim in (claim for entry in managed for claim in entry.claims):
+                self._hosts[claim.stack].add(claim.host)
             self._left += (entry for entry in selected if entry.ended)
             self._with_original += (each.shown for each in managed if each.ownership is Ownership.ADOPTED and each.kept)
             self._with_old_edits += drop_superseded(self._ledger, entries, managed, self.removals)
@@ -186,6 +196,9 @@ class Purge:
         for revision in sorted(self._stored.intersection(run.revision for run in self._selected) - self.revisions):
             user = self._users[revision]
             yield f"Kept: the revision {revision[:12]}, because run {user.name} ({user.stack}) uses it."
+        for stack, runs in self._stacks.items():
+            if hosts := sorted(_hosts_behind(runs) & self._hosts[stack]):
+                yield f"Kept: old arguments of {stack} on {join_names(hosts)}, which missed its newest revision."
         first = min((run.name for run in self._selected), default="")
         purged = {run.name for run in self._selected}
         later = (run.name for runs in self._stacks.values() for run in runs if run.name > first)

@@ -170,8 +170,9 @@ def _run_playbooks(apply: ApplyProgress, options: ApplyOptions, recording: Recor
     project = apply.project
     ledger_view = recording and recording.recorder.ledger_view
     baselines = take_baselines(project)
-    if isinstance(replay := view(), Replay) and replay.own_writes is not None:
-        options = replace(options, task_log=replay.own_writes.log)
+    if isinstance(replay := view(), Replay):
+        task_log = replay.own_writes.log if replay.own_writes else ""
+        options = replace(options, task_log=task_log, may_lack_files=replay.may_lack_files)
     mode = ApplyMode(apply.plan, options, project.loader.tasks.values(), ledger_view, baselines)
     if baselines or options.task_log:  # the controller makes lookups, too, as for a play's `hosts`
         project.environment.reader = mode.read

@@ -115,7 +115,9 @@ class AppliedTask(TaskHooks):
 
     def _watching_sources(self) -> AbstractContextManager[None]:
         options = self._checks.options
-        return self._checks.exemption.watching_sources(strict=options.strict, writes_here=bool(options.task_log))
+        return self._checks.exemption.watching_sources(
+            strict=options.strict, writes_here=bool(options.task_log), may_lack_files=options.may_lack_files
+        )
 
     # -- 1. before it runs ---------------------------------------------------------------------------------------
 

@@ -48,6 +48,7 @@ class ApplyOptions:
         is_saved: The plan comes from a file, so its machines may have been rebuilt since it was made.
         is_rollback: The plan is that of a rollback, so its hosts may have services that keep crashing.
         task_log: The log of the tasks that may write on the controller, if the plan has any. See `own_writes`.
+        may_lack_files: Whether a task may need a file of which the snapshot has no content.
     """
 
     strict: bool = False
@@ -58,6 +59,7 @@ class ApplyOptions:
     is_saved: bool = False
     is_rollback: bool = False
     task_log: str = ""
+    may_lack_files: bool = False
 
 
 def compared_plan(plan: Plan, options: ApplyOptions) -> Plan:

@@ -261,22 +261,23 @@ class PlanExemption:
         return watched(base, self._note_read)
 
     @contextmanager
-    def watching_sources(self, *, strict: bool, writes_here: bool) -> Generator[None]:
+    def watching_sources(self, *, strict: bool, writes_here: bool, may_lack_files: bool) -> Generator[None]:
         """Notice if the block finds other files or results than the plan has assumed."""
         before = _WATCHING.get()
         _WATCHING.set(self)
+        listener = partial(self._note_path, may_grant=writes_here and not strict)
         try:
-            with inputs.watching_paths(partial(self._note_path, strict=strict) if writes_here else None):
+            with inputs.watching_paths(listener if writes_here or may_lack_files else None):
                 yield
         finally:
             _WATCHING.set(before)
 
-    def _note_path(self, path: str, *, strict: bool) -> None:
+    def _note_path(self, path: str, *, may_grant: bool) -> None:
         self._unchecked_paths.add(path)
-        self.granted = self.granted or (not strict and was_rewritten(path))
+        self.granted = self.granted or (may_grant and was_rewritten(path))
 
     def disputes(self) -> list[str]:
-        """Return the lines that stop the host, if the task has read a file whose change has no known author."""
+        """Return the lines that stop the host, if the task has read a file that is disputed (see `Replay`)."""
         paths, self._unchecked_paths = self._unchecked_paths, set()
         if paths and not self._disputes:
             self._disputes = disputed_lines(paths)

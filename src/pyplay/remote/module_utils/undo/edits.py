@@ -7,6 +7,8 @@ An *edit* is a dictionary with these keys:
 - `at`: the index of the first new line.
 - `unended`: the old last line of the file. Only the first edit has this key, and only if that line had no newline.
 - `ended`: the same for a last line that had a newline, if the new text ends without one.
+
+A purge of the ledger replaces the lines in the last four with their `hidden` form, because they may hold old secrets.
 """
 
 from pyplay.remote.module_utils import json_text
@@ -93,6 +95,23 @@ def _line_at(lines: list, index: int) -> object:
     return lines[index] if 0 <= index < len(lines) else None
 
 
+def hidden(line: str) -> str:
+    """Return a digest that stands for `line`. It starts with a newline, as no line does."""
+    import hashlib  # noqa: PLC0415  # slow to load, and only a purged edit needs it
+
+    return line if line.startswith("\n") else "\n" + hashlib.sha256(encode(line)).hexdigest()
+
+
+def _matches(line: object, recorded: object) -> bool:
+    is_hidden = isinstance(recorded, str) and recorded.startswith("\n")
+    return recorded == (hidden(line) if is_hidden and line is not None else line)
+
+
+def _count_neighbours(lines: list, edit: dict, start: int, end: int) -> int:
+    """Return how many of the lines around `lines[start:end]` are those that the edit had."""
+    return _matches(_line_at(lines, start - 1), edit["above"]) + _matches(_line_at(lines, end), edit["below"])
+
+
 def revert(text: str, edits: list) -> object:
     """Revert the edits of one module call in `text`. Returns None if any of the edited lines have changed since."""
     lines, ends_with_newline = lines_of(text), not text or text.endswith("\n")
@@ -103,20 +122,22 @@ def revert(text: str, edits: list) -> object:
             return None
         lines[start : start + len(edit["new"])] = edit["old"]
         limit = start
-    if edits and lines and edits[0].get("unended") == lines[-1]:
+    if edits and lines and _matches(lines[-1], edits[0].get("unended")):
         ends_with_newline = False
-    elif edits and lines and edits[0].get("ended") == lines[-1]:
+    elif edits and lines and _matches(lines[-1], edits[0].get("ended")):
         ends_with_newline = True
     return "\n".join(lines) + ("\n" if lines and ends_with_newline else "")
 
 
 def are_reverted(text: str, edits: list) -> bool:
     """Whether each of `edits` has its old lines between its neighbours in `text`, and nowhere its new ones."""
-    lines = [None, *lines_of(text), None]
+    lines = lines_of(text)
 
     def has(edit: dict, side: str) -> bool:
-        wanted = [edit["above"], *edit[side], edit["below"]]
-        return any(lines[start : start + len(wanted)] == wanted for start in range(len(lines)))
+        spans = ((start, start + len(edit[side])) for start in range(len(lines) + 1))
+        return any(
+            lines[start:end] == edit[side] and _count_neighbours(lines, edit, start, end) > 1 for start, end in spans
+        )
 
     return all(has(edit, "old") and not has(edit, "new") for edit in edits)
 
@@ -130,11 +151,7 @@ def _locate(lines: list, edit: dict, limit: int) -> object:
     """
     new = edit["new"]
     ranked = [
-        (
-            (_line_at(lines, start - 1) == edit["above"]) + (_line_at(lines, start + len(new)) == edit["below"]),
-            -abs(start - edit["at"]),
-            start,
-        )
+        (_count_neighbours(lines, edit, start, start + len(new)), -abs(start - edit["at"]), start)
         for start in range(limit - len(new) + 1)
         if lines[start : start + len(new)] == new
     ]
