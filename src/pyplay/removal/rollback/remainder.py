@@ -1,4 +1,4 @@
-"""Name what a rollback leaves of the runs that it takes back, and say why. Only a by-product may stay with exit 0."""
+"""List the changes that a rollback has not reverted, with the reasons. Any but a by-product makes it fail."""
 
 from __future__ import annotations
 
