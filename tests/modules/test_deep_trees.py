@@ -63,7 +63,9 @@ def test_find_reports_where_paths_become_too_long(module: RunModule, tmp_path: P
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", ["copy", "unarchive"])
-def test_modules_that_recurse_say_that_a_tree_is_too_deep(module: RunModule, tmp_path: Path, name: str) -> None:
+def test_a_tree_that_is_deeper_than_python_recurses_is_copied_or_named(
+    module: RunModule, tmp_path: Path, name: str
+) -> None:
     os.close(nest(tmp_path / "deep", 150))
     (tmp_path / "deep").joinpath(*"d" * 150, "new").touch()
     with tarfile.open(tmp_path / "deep.tar", "w") as archive:
@@ -78,7 +80,20 @@ def test_modules_that_recurse_say_that_a_tree_is_too_deep(module: RunModule, tmp
         result = module(name, src=src, dest=tmp_path / "dest", remote_src=True)
     finally:
         sys.setrecursionlimit(limit)
-    assert result["msg"].endswith(f"{src}: its directories are nested too deeply")
+    if name == "copy":
+        assert (result["changed"], (tmp_path / "dest/deep").joinpath(*"d" * 150, "new").exists()) == (True, True)
+    else:
+        assert result["msg"].endswith(f"{src}: its directories are nested too deeply")
+
+
+def test_copy_says_that_a_tree_is_too_deep_for_an_older_python(module: RunModule, tmp_path: Path, monkeypatch) -> None:
+    def fwalk(*_: Any, **__: Any) -> None:  # it recurses before Python 3.12
+        raise RecursionError
+
+    (tmp_path / "deep").mkdir()
+    monkeypatch.setattr(os, "fwalk", fwalk)
+    result = module("copy", src=tmp_path / "deep", dest=tmp_path / "dest", remote_src=True)
+    assert result["msg"].endswith(f"{tmp_path}/deep: its directories are nested too deeply")
     assert {path.name for path in (tmp_path / "dest").iterdir()} == {"deep"}  # no temporary files
 
 

@@ -21,6 +21,8 @@ forms:
 documented:
   - {row: "links in a `copy` of a remote directory", case: '^copy: .*"remote_src": true.*outer', has: '\./t/(ld: l .* \.\./outer|lf: l .* f|lf: f 750 daemon:root .*)', lacks: '\./t/lf: f 644 .*', lines: '^again status: ok for changed'}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*(File exists|not enough values|"unsafe_writes": true.*Permission denied)', has: '\./(t/[dl]|d/e/t)[:/].*', lacks: '\./(t/[dl]|d/e/t)[:/].*', lines: 'status: (ok|changed) for failed'}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*echo other > t/l.*File exists', leaves: '\./t/f:1:one', has: '\./t/f: (f 644 daemon:root .*|size=4)|\./t: directory 755 daemon:root', lacks: '\./t: directory 755 root:root'}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*ln -s d s.*not enough values', leaves: '\./t/s/a:1:a', has: '\./t/s/a: (f 644 root:root .*|size=2)|\./t(/s)?: directory 755 root:root'}
   - {row: "an unknown or empty `owner`", case: '^copy: .*"nosuch"', unchanged: true, lines: '^first\.((gid|group|mode|owner|size|uid): not there|state: ''absent'')'}
   - {row: "details of rare", case: '^copy: .*("relative"|s/a/b/up)', lines: '\.(dest|diff): '}
   - {row: "`copy` with `content`", case: '^copy: .*"content"', lines: '\.src: not there|after_header'}

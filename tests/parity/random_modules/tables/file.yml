@@ -31,6 +31,7 @@ forms:
     options: {recurse: []}
 documented:
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^file: .*(Is a directory|maximum recursion)', has: '\./t[:/].*|read time=\w+', lacks: '\./t[:/].*', lines: 'status: (ok|changed) for failed'}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^file: .*"state": "hard", "force": true.*Is a directory', leaves: '\./s: f 644 root:root links=2 .*', lacks: '\./s: f 644 root:root links=1 .*'}
   - {row: "details of rare", case: '^file: .*("nonsense"|ln -s t/s s)', lines: '\.details: |status: failed for ok'}
   - {row: "`file` on a broken link", case: '^file: .*nowhere', lines: '^\w+\.(gid|group|mode|owner|size|state|uid): .* for nothing'}
   - {row: "`--diff` for a new directory", case: '^file: .*"state": "directory"', lines: '^first\.diff\.\w+\.(owner|group|mode|attributes): not there'}
