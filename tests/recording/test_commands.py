@@ -43,11 +43,13 @@ def test_the_commands_on_postgresql(pyplay: Any) -> None:
         pyplay.write({".pyplay/unused": ""})
         pyplay.environ["PYPLAY_LEDGER_URL"] = url
         environ = {**pyplay.environ, "PATH": path_with_pyplay()}
-        run_examples(DOCUMENT.read_text(), pyplay.root, environ)
+        first_part, heading, rest = DOCUMENT.read_text().partition("## A secret has leaked")
+        run_examples(first_part, pyplay.root, environ)
         assert "changed=1" in pyplay("site.yml", PYPLAY_LEDGER="always").out
         assert "Done: 1 restored." in pyplay("undo", "last", "--auto-approve").out
         assert pyplay("ledger", "mv", "stack:site.yml", "stack:new").code == 0
         assert "Done: 1 removed." in pyplay("destroy", "--stack=new", "--auto-approve").out
+        run_examples(heading + rest, pyplay.root, environ)  # it purges the ledger, and replaces its key
     assert not (pyplay.root / ".pyplay").exists()
 
 
