@@ -20,13 +20,13 @@ from pyplay.base.user_key import Key
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.plan.file.plan_file import read_proposal, write_proposal
-from pyplay.plan.model.records import Proposal
-from pyplay.plan.model.steps import Call, Step, Verdict
-from pyplay.plan.render.document import document_of
-from pyplay.plan.snapshot.recorder import Recorder
-from pyplay.planning.controller.predict.builder import PlanBuilder
 from pyplay.report.secret_files import SecretFiles
+from pyplay.state.plan.file.plan_file import read_proposal, write_proposal
+from pyplay.state.plan.model.records import Proposal
+from pyplay.state.plan.model.steps import Call, Step, Verdict
+from pyplay.state.plan.render.document import document_of
+from pyplay.state.plan.snapshot.recorder import Recorder
+from pyplay.state.predict.controller.builder import PlanBuilder
 
 RESOURCES = 300
 

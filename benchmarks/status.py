@@ -16,11 +16,11 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.run.history.database import writing
-from pyplay.run.history.importing import import_log
+from pyplay.history.database import writing
+from pyplay.history.importing import import_log
 
 if TYPE_CHECKING:
-    from pyplay.run.history.journal import Tables
+    from pyplay.history.journal import Tables
 
 
 def log_of(day: int, hosts: list[str]) -> Tables:

@@ -70,7 +70,7 @@ COMPUTED = {
 """The files that compute a code, with the results."""
 FORWARDING = (
     "base/diagnostics/deprecated.py", "language/inventory/parsers.py", "language/inventory/tree.py", "language/playbook/workspace.py", "report/places.py",
-    "remote/module_utils/options.py", "run/resume/codec.py", "run/checks/options.py", "run/checks/roles.py", "base/source/yaml.py",
+    "remote/module_utils/options.py", "resume/codec.py", "run/checks/options.py", "run/checks/roles.py", "base/source/yaml.py",
     "tasks/ansible_core/remote.py",
 )  # fmt: skip
 """The files that pass on the code of another diagnostic."""

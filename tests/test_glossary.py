@@ -1,4 +1,4 @@
-"""`planning` and `ledger` have one vocabulary: a term that a docstring or comment sets in italics is in a glossary."""
+"""`state` and `ledger` have one vocabulary: a term that a docstring or comment sets in italics is in a glossary."""
 
 import ast
 import io
@@ -36,7 +36,7 @@ def private_terms(source, words):
 @pytest.mark.long
 def test_every_term_is_in_a_glossary():
     words = glossary_words()
-    packages = "planning", "removal", "lifecycle", "recording", "inspection", "calls", "plan", "ledger"
+    packages = "state", "ledger"
     files = [file for package in packages for file in (ROOT / "src/pyplay" / package).rglob("*.py")]
     terms = {str(file.relative_to(ROOT)): private_terms(file.read_text(), words) for file in files}
     assert {file: private for file, private in terms.items() if private} == {}

@@ -17,14 +17,10 @@ ORDER = (
     "commands",
     "playset",
     "galaxy",
-    "planning",
-    "removal",
-    "lifecycle",
-    "recording",
-    "inspection",
-    "calls",
-    "plan",
+    "state",
+    "resume",
     "run",
+    "history",
     "executor",
     "plugins",
     "report",
@@ -107,15 +103,15 @@ def test_every_package_has_its_place() -> None:
 
 
 ROOMS = {
-    "planning": ("controller", "worker"),
-    "planning.controller": ("apply", "predict"),
-    "planning.worker": ("apply", "observe", "predict"),
-    "recording": ("edit", "controller", "worker"),
-    "plan": ("file", "render", "snapshot", "model"),
-    "removal": ("rollback", "replacements", "orphans", "execute", "undo", "common"),
+    "state": ("apply", "predict", "removal", "lifecycle", "recording", "inspection", "calls", "lockout", "plan"),
+    "state.apply": ("controller", "worker", "observe"),
+    "state.predict": ("controller", "worker"),
+    "state.recording": ("edit", "controller", "worker"),
+    "state.plan": ("file", "render", "snapshot", "model"),
+    "state.removal": ("rollback", "replacements", "orphans", "execute", "undo", "common"),
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "commands": ("doc", "doctor", "explain", "pull", "repl"),
-    "run": ("resume", "pending_work", "checks", "history_recording", "history"),
+    "run": ("pending_work", "checks", "history_recording"),
     "tasks": ("ansible_core", "lookahead", "parallel", "hosts", "contract", "actions"),
     "transport": ("shipping", "connection"),
     "transport.connection": ("ssh", "openssh", "login", "containers", "become"),
@@ -136,7 +132,7 @@ def test_imports_between_sub_packages_point_down(package: str) -> None:
             assert not [target for target in imports_of(path) if target.startswith(above)], module_name(path)
 
 
-@pytest.mark.parametrize("part", ["run.history", "scheduler.graph", "tasks.contract", "tasks.actions"])
+@pytest.mark.parametrize("part", ["scheduler.graph", "tasks.contract", "tasks.actions"])
 def test_the_foundation_of_a_package_imports_none_of_its_files(part: str) -> None:
     package = part.partition(".")[0]
     own = {module_name(path) for path in (SOURCE / package).glob("*.py")}

@@ -14,8 +14,8 @@ from timing import is_linear
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.removal.replacements.contents import outermost
 from pyplay.report.old_text import OldText, Writer
+from pyplay.state.removal.replacements.contents import outermost
 from pyplay.transport.shipping.result import CallResult, parse_result
 
 if TYPE_CHECKING:

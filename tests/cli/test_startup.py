@@ -193,20 +193,15 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + "    - ansible.builtin.stat: {path: /}\n")
     ours = [name for name in imported("-i", "localhost,", "-c", "local", str(path)) if name.startswith("pyplay.")]
-    choose_the_mode = {"pyplay.lifecycle", "pyplay.lifecycle.modes", "pyplay.lifecycle.plain_mode"}
-    packages = {
-        "plan",
-        "planning",
-        "removal",
-        "lifecycle",
-        "recording",
-        "inspection",
-        "unknowns",
-        "resources",
-        "ledger",
+    choose_the_mode = {
+        "pyplay.state",
+        "pyplay.state.lifecycle",
+        "pyplay.state.lifecycle.modes",
+        "pyplay.state.lifecycle.plain_mode",
     }
-    ours = set(ours) - choose_the_mode
-    assert not [name for name in ours if packages & set(name.split(".")) or name.startswith("pyplay.calls")]
+    packages = {"state", "unknowns", "resources", "ledger"}
+    ours = set(ours) - choose_the_mode - {"pyplay.base.state"}
+    assert not [name for name in ours if packages & set(name.split("."))]
 
 
 @pytest.mark.long
@@ -215,7 +210,7 @@ def test_only_a_recorded_run_loads_the_recording_code(tmp_path: Path, monkeypatc
     monkeypatch.setenv("PYPLAY_KEY_FILE", str(tmp_path / "key"))
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + f"    - ansible.builtin.copy: {{content: hello, dest: {tmp_path}/greeting}}\n")
-    recording = {"pyplay.calls.examine", "pyplay.plan.model.steps", "pyplay.ledger.claims"}
+    recording = {"pyplay.state.calls.examine", "pyplay.state.plan.model.steps", "pyplay.ledger.claims"}
     assert not recording & imported("-i", "localhost,", "-c", "local", str(path))
     monkeypatch.setenv("PYPLAY_LEDGER", "always")
     assert recording <= imported("-i", "localhost,", "-c", "local", str(path))

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from public_surface import parse
 
-from pyplay.plan.model.codec import encode
-from pyplay.plan.model.records import RECORDS, stored_fields
+from pyplay.state.plan.model.codec import encode
+from pyplay.state.plan.model.records import RECORDS, stored_fields
 
 RELEASED = parse(Path(__file__).with_name("plan_records.txt").read_text())
 

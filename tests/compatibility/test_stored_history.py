@@ -7,10 +7,10 @@ import sqlite3
 from contextlib import closing
 from pathlib import Path
 
-from pyplay.run.history.database import reading
-from pyplay.run.history.identity import HostIdentity
-from pyplay.run.history.queries import History, RunFilter
-from pyplay.run.history.status import StatusFilter, fleet_status
+from pyplay.history.database import reading
+from pyplay.history.identity import HostIdentity
+from pyplay.history.queries import History, RunFilter
+from pyplay.history.status import StatusFilter, fleet_status
 
 STORED = Path(__file__).with_name("history")
 

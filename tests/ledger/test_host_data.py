@@ -12,6 +12,7 @@ from ledger_rows import KEY, ledger_at, machine_identity, report, with_claim
 from pretended_hosts import pretend_hosts
 
 from pyplay.base.dataclass import replace
+from pyplay.history.pending_work import name_digest
 from pyplay.ledger import baselines, documents, intents, machines
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_data import KINDS, Renaming
@@ -23,7 +24,6 @@ from pyplay.ledger.secret_runs import with_secret_run, with_stack_checked
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.ledger.writer import Writer
-from pyplay.run.history.pending_work import name_digest
 
 HISTORY = {documents.RUN, documents.MOVES, documents.APPLIED}
 WITHOUT_HOSTS = {

@@ -13,7 +13,6 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from ledger_rows import FILE, ledger_at, machine_identity, report
 
-from pyplay.calls.routes import anchor_of, machine_identity_of
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger import machines
 from pyplay.ledger.documents import MACHINE, VOID
@@ -23,10 +22,11 @@ from pyplay.ledger.moves import move_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.ledger.writer import Writer
-from pyplay.plan.model.steps import Call, Step
-from pyplay.recording.controller.ledger_recorder import LedgerRecorder
-from pyplay.recording.worker.attachments import Attachments
-from pyplay.recording.worker.ledger_view import LedgerView
+from pyplay.state.calls.routes import anchor_of, machine_identity_of
+from pyplay.state.plan.model.steps import Call, Step
+from pyplay.state.recording.controller.ledger_recorder import LedgerRecorder
+from pyplay.state.recording.worker.attachments import Attachments
+from pyplay.state.recording.worker.ledger_view import LedgerView
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.openssh.log import SshLog

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from ledger_rows import FILE, machine_identity, report
 
-from pyplay.inspection.readers import intent_reader
 from pyplay.ledger import intents
-from pyplay.recording.controller.ledger_recorder import LedgerRecorder
-from pyplay.recording.worker.attachments import Attachments, LedgerNotes
+from pyplay.state.inspection.readers import intent_reader
+from pyplay.state.recording.controller.ledger_recorder import LedgerRecorder
+from pyplay.state.recording.worker.attachments import Attachments, LedgerNotes
 from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from pyplay.ledger.documents import BASELINE_FILES, VOID, new_run
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.store.trimming import purge_runs
 from pyplay.ledger.writer import Writer
-from pyplay.recording.edit.purge import Purge
+from pyplay.state.recording.edit.purge import Purge
 
 LEAKED, CURRENT = "leaked-canary", "current-canary"
 PURGE = "ledger", "purge", "--auto-approve"

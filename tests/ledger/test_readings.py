@@ -2,12 +2,12 @@
 
 import pytest
 
-from pyplay.inspection.comparing import compare
-from pyplay.inspection.machine_state import MachineState
-from pyplay.inspection.prober import WOULD_CHANGE, NotProbed
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.readings import Reading, changed_files, expected_state, unread_paths
 from pyplay.ledger.store.sql import Ledger
+from pyplay.state.inspection.comparing import compare
+from pyplay.state.inspection.machine_state import MachineState
+from pyplay.state.inspection.prober import WOULD_CHANGE, NotProbed
 
 FILE = ["file", "digest", "root", "root", "0644"]
 MODE_ONLY = [None, None, None, None, "0644"]

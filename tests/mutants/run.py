@@ -21,9 +21,9 @@ from mutations import mutants_of, with_switches
 from selection import draw
 
 WRITERS = "assemble authorized_key blockinfile copy cron file get_url known_hosts lineinfile patch replace unarchive"
-PACKAGES = ("scheduler", "language/variables", "ledger", "removal", "recording", "run")
+PACKAGES = ("scheduler", "language/variables", "ledger", "run", "history", "resume")
+PACKAGES += ("state/removal", "state/recording", "state/predict", "state/apply")
 AREAS = {name: [f"src/pyplay/{name}/**/*.py"] for name in PACKAGES}
-AREAS |= {name: [f"src/pyplay/planning/*/{name}/*.py"] for name in ("predict", "apply")}
 AREAS["modules that write files"] = [f"modules/{name}.py" for name in WRITERS.split()]
 WITHOUT_EFFECT = Path(__file__).with_name("without_effect.txt").read_text(encoding="utf-8").splitlines()
 

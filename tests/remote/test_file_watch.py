@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from pyplay.planning.worker.observe.task_watch import answer_of
 from pyplay.remote import file_watch
 from pyplay.remote.module_utils.resources.path import observe
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, unpack
+from pyplay.state.apply.observe.task_watch import answer_of
 
 
 def report_on(directory, change):

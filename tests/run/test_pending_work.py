@@ -7,7 +7,7 @@ import pytest
 import yaml
 from linear import is_straight
 
-from pyplay.run.history.pending_work import (
+from pyplay.history.pending_work import (
     PendingKind,
     PendingWork,
     cut_off_work,
@@ -17,8 +17,8 @@ from pyplay.run.history.pending_work import (
     task_key,
     unit_work,
 )
+from pyplay.resume.recovery import recover
 from pyplay.run.pending_work.tracker import with_removed
-from pyplay.run.resume.recovery import recover
 
 TASK, KEY = "site.yml > Web > Copy", name_digest(" : Restart")
 OF_REMOVAL = with_removed(notification_work("web: Restart", TASK)._replace(play=name_digest("Web")), ["/etc/a"])

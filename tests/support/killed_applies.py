@@ -32,12 +32,12 @@ VICTIMS = ("controller", "worker", "runner", "all")
 NAMES = [f"{kind}{number}" for number in range(5) for kind in ("directory", "new", "old")]
 LOADED = (
     "commands.plan_and_apply",
-    "plan.file.plan_file",
-    "plan.snapshot.recorder",
-    "plan.snapshot.capture",
-    "planning.controller.predict.create_plan",
-    "planning.controller.apply.run_apply",
-    "recording.controller.recovery",
+    "state.plan.file.plan_file",
+    "state.plan.snapshot.recorder",
+    "state.plan.snapshot.capture",
+    "state.predict.controller.create_plan",
+    "state.apply.controller.run_apply",
+    "state.recording.controller.recovery",
     "scheduler.run",
 )
 LEDGER = os.environ.get("PYPLAY_LEDGER_URL", ".pyplay/ledger.db")

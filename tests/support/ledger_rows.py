@@ -7,12 +7,12 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base import user_key
-from pyplay.calls.routes import machine_identity_of
 from pyplay.ledger.claims import Report
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.store.sql import connect
+from pyplay.state.calls.routes import machine_identity_of
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.peer import HostKey, Peer
 

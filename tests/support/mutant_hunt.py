@@ -19,20 +19,7 @@ from selection import COSTLY
 
 NEAREST = tuple(
     f"tests/{name}"
-    for name in (
-        "scheduler",
-        "language/variables",
-        "ledger",
-        "modules",
-        "planning",
-        "removal",
-        "lifecycle",
-        "recording",
-        "run",
-        "inspection",
-        "calls",
-        "plan",
-    )
+    for name in ("scheduler", "language/variables", "ledger", "modules", "state", "run", "history", "resume")
 )
 TOP = Path(os.environ["MUTANTS"])
 """It has `alive/NUMBER`, `caught/NUMBER` and the switches of each process."""

@@ -11,8 +11,8 @@ from pyplay.language.variables.manager import VariableManager
 from pyplay.language.variables.store import Store
 from pyplay.language.variables.versions import VERSIONS, Versions
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.plan.model.steps import Call, Step, Verdict
-from pyplay.planning.worker.apply.changed_reads import ChangedRead, differences_of
+from pyplay.state.apply.worker.changed_reads import ChangedRead, differences_of
+from pyplay.state.plan.model.steps import Call, Step, Verdict
 
 
 def resource(before=None, after=None, name="path /a", **more):

@@ -6,7 +6,7 @@ import json
 import sqlite3
 from contextlib import closing
 
-from pyplay.removal.orphans.evidence import Reason
+from pyplay.state.removal.orphans.evidence import Reason
 
 
 def copy(name, **keywords):

@@ -28,13 +28,13 @@ from pyplay.base.config.catalogue import BASE_SETTINGS
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.base.config.settings import Settings
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
-from pyplay.plan.file import archive
-from pyplay.plan.model.records import RECORDS, stored_fields
 from pyplay.playset.application import Application
 from pyplay.playset.rollout import state
 from pyplay.playset.sync.store import _FORMAT as PLAYSET_FORMAT
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.loading.importer import shim_names
+from pyplay.state.plan.file import archive
+from pyplay.state.plan.model.records import RECORDS, stored_fields
 
 _FILES = {
     "runs/fails.yml": "- {hosts: localhost, gather_facts: false, tasks: [debug: , fail: ]}\n",

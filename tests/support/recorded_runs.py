@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 from collections import Counter, defaultdict
 
-from pyplay.run.history.attempts import BEGUN
-from pyplay.run.history.database import store_journals
-from pyplay.run.history.recorder import HistoryRecorder, OutputRetention, RunHead
+from pyplay.history.attempts import BEGUN
+from pyplay.history.database import store_journals
+from pyplay.history.recorder import HistoryRecorder, OutputRetention, RunHead
 from pyplay.tasks.contract.events import HostEnd, HostStats, PlayStart, RunEnd, RunStart, Subject, TaskStart
 from pyplay.tasks.contract.messages import TaskResult
 

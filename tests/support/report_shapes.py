@@ -22,34 +22,34 @@ from pyplay.language.variables.store import Store
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.ledger.writer import Writer
-from pyplay.plan.model.basis import compare_with_ledger
-from pyplay.plan.model.codec import encode
-from pyplay.plan.model.forecast import Effect, Forecast
-from pyplay.plan.model.removals import Orphans, RemovalAnswer, Status
-from pyplay.plan.model.replacements import Replacement
-from pyplay.plan.model.reports import reports_of
-from pyplay.plan.model.steps import Call, HostPlan, Plan, Step, Verdict
-from pyplay.plan.render.document import document_of
-from pyplay.plan.render.pictures import orphans_of
-from pyplay.recording.git import Git
-from pyplay.recording.worker.ledger_view import LedgerView
-from pyplay.recording.worker.protection import check_removals, check_tasks
-from pyplay.removal.common.aliases import keep_shared
-from pyplay.removal.common.order import in_order
-from pyplay.removal.common.retention import PlannedResources, decide
-from pyplay.removal.execute.outcomes import apply_probe, transaction_of
-from pyplay.removal.execute.removal_calls import RemovalCall
-from pyplay.removal.execute.undo_module import arguments_for
-from pyplay.removal.orphans.coverage import PlanCoverage
-from pyplay.removal.orphans.in_scope import ScopeClaims
-from pyplay.removal.orphans.trace import Trace
-from pyplay.removal.replacements.inputs import ReplacementInputs
-from pyplay.removal.replacements.replacing import choose_replacements
-from pyplay.removal.undo.undoing import RunUndo
 from pyplay.report.secret_files import SecretFiles
 from pyplay.run.request import RunRequest
 from pyplay.scheduler.graph.build import add_orphans
 from pyplay.scheduler.graph.model import Graph
+from pyplay.state.plan.model.basis import compare_with_ledger
+from pyplay.state.plan.model.codec import encode
+from pyplay.state.plan.model.forecast import Effect, Forecast
+from pyplay.state.plan.model.removals import Orphans, RemovalAnswer, Status
+from pyplay.state.plan.model.replacements import Replacement
+from pyplay.state.plan.model.reports import reports_of
+from pyplay.state.plan.model.steps import Call, HostPlan, Plan, Step, Verdict
+from pyplay.state.plan.render.document import document_of
+from pyplay.state.plan.render.pictures import orphans_of
+from pyplay.state.recording.git import Git
+from pyplay.state.recording.worker.ledger_view import LedgerView
+from pyplay.state.recording.worker.protection import check_removals, check_tasks
+from pyplay.state.removal.common.aliases import keep_shared
+from pyplay.state.removal.common.order import in_order
+from pyplay.state.removal.common.retention import PlannedResources, decide
+from pyplay.state.removal.execute.outcomes import apply_probe, transaction_of
+from pyplay.state.removal.execute.removal_calls import RemovalCall
+from pyplay.state.removal.execute.undo_module import arguments_for
+from pyplay.state.removal.orphans.coverage import PlanCoverage
+from pyplay.state.removal.orphans.in_scope import ScopeClaims
+from pyplay.state.removal.orphans.trace import Trace
+from pyplay.state.removal.replacements.inputs import ReplacementInputs
+from pyplay.state.removal.replacements.replacing import choose_replacements
+from pyplay.state.removal.undo.undoing import RunUndo
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -18,9 +18,9 @@ import yaml
 from hosts import IS_DEBIAN_13, LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
 from starts import run_command
 
-from pyplay.calls.examine import Finding, Terms, examine
 from pyplay.ledger.resources.declarations import Declarations
-from pyplay.plan.model.steps import Call
+from pyplay.state.calls.examine import Finding, Terms, examine
+from pyplay.state.plan.model.steps import Call
 from pyplay.transport.connection.open import Connector
 from pyplay.transport.shipping.build import ModuleBuilder
 from pyplay.transport.shipping.client import RunnerClient

@@ -30,7 +30,7 @@ from pathlib import Path
 import start_client
 
 PYPLAY = (sys.executable, "-m", "pyplay")
-_PACKAGES = "base cli commands executor galaxy language ledger planning removal lifecycle recording inspection calls plan plugins report run scheduler tasks transport"
+_PACKAGES = "base cli commands executor galaxy language ledger state history resume plugins report run scheduler tasks transport"
 _NOT_FOR_IMPORT = {
     "netconf",
     "rpcs",

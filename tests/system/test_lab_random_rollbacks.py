@@ -1,6 +1,6 @@
 """A rollback restores a package's version, whether the bad release or the package's repository chose the new one.
 
-`removal/test_random_rollbacks.py` draws longer histories, without packages.
+`state/removal/test_random_rollbacks.py` draws longer histories, without packages.
 """
 
 import json

@@ -20,7 +20,7 @@ from pyplay.language.templating.filters.regex import regex_search
 from pyplay.language.templating.scope import MapScope
 from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.watch import SLOW_SECONDS, RenderWatch
-from pyplay.plan.snapshot.replay_keys import ReplayKey
+from pyplay.state.plan.snapshot.replay_keys import ReplayKey
 from pyplay.tasks.evaluate import Evaluator, seconds_on_loop
 from pyplay.tasks.lookahead.guard import running_ahead
 

@@ -16,11 +16,11 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.portable import allow_enough_open_files
 from pyplay.cli.edge import run_guarded
 from pyplay.commands import plain_run, plan_and_apply
-from pyplay.plan.render.plan_text import PlanText
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import result_record
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
+from pyplay.state.plan.render.plan_text import PlanText
 from pyplay.tasks.contract.events import Reporter
 
 if TYPE_CHECKING:
@@ -78,9 +78,9 @@ _STATUSES = ("ignored", "unreachable", "failed", "skipped", "changed")
 
 def _status(options: dict[str, Any], warnings: _Warnings) -> int:
     from pyplay.commands.status import shared_applies  # noqa: PLC0415
+    from pyplay.history.queries import parse_time  # noqa: PLC0415  # the other calls need none of it
+    from pyplay.history.status import StatusFilter  # noqa: PLC0415
     from pyplay.run.fleet import status_of  # noqa: PLC0415
-    from pyplay.run.history.queries import parse_time  # noqa: PLC0415  # the other calls need none of it
-    from pyplay.run.history.status import StatusFilter  # noqa: PLC0415
 
     try:
         stale_before = parse_time(options["stale"]) if "stale" in options else None

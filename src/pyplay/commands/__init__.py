@@ -7,6 +7,6 @@
     pyplay undo, pyplay destroy  undo, destroy; both work from the ledger, and share `reverting`
     doc, doctor, explain, pull   the sub-packages of those names; `repl` is `pyplay console`
 
-Each opens the project, loads the playbooks, and chooses which parts of `planning` and `run.resume` take part.
+Each opens the project, loads the playbooks, and chooses which parts of `state` and `resume` take part.
 It imports them only when it needs them, so a plain run does not pay for plans or the ledger.
 """

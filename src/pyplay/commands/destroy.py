@@ -8,16 +8,16 @@ from typing import TYPE_CHECKING
 from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import add_departed_hosts, end_command, open_command
-from pyplay.plan.model.basis import stale_reasons
-from pyplay.plan.model.steps import Basis, Plan
-from pyplay.recording.controller.opening import open_ledger, project_of, stack_of
-from pyplay.removal.api import open_destroy, refuse_stale
+from pyplay.state.plan.model.basis import stale_reasons
+from pyplay.state.plan.model.steps import Basis, Plan
+from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
+from pyplay.state.removal.api import open_destroy, refuse_stale
 
 if TYPE_CHECKING:
-    from pyplay.removal.api import Destroying
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
+    from pyplay.state.removal.api import Destroying
 
 
 def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:

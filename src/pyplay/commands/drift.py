@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.inspection.drift import DriftCheck
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
@@ -16,21 +15,22 @@ from pyplay.ledger.host_records import edit_records
 from pyplay.ledger.lock_names import conflicting_locks, scope_lock
 from pyplay.ledger.locks import describe, locks_of_others
 from pyplay.ledger.model import CONTROLLER
-from pyplay.recording.controller.done_commands import replacing_command_paths
-from pyplay.recording.controller.hosts import resolve_intents
-from pyplay.recording.controller.last_declared import is_given_up
-from pyplay.recording.controller.opening import key_problem, locks_of, open_ledger, stack_of
-from pyplay.recording.controller.refresh import LastReading
 from pyplay.run.fleet import drifted_hosts
 from pyplay.run.status_notes import of_drift
+from pyplay.state.inspection.drift import DriftCheck
+from pyplay.state.recording.controller.done_commands import replacing_command_paths
+from pyplay.state.recording.controller.hosts import resolve_intents
+from pyplay.state.recording.controller.last_declared import is_given_up
+from pyplay.state.recording.controller.opening import key_problem, locks_of, open_ledger, stack_of
+from pyplay.state.recording.controller.refresh import LastReading
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.removal.execute.remover import Remover
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.state.removal.execute.remover import Remover
 
 
 def masked_drift(project: Project, *, accepted: Sequence[str] | None, diffs: bool) -> dict[str, Any]:

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
+from pyplay.history.queries import known_runs, later_changes
+from pyplay.history.sharing import synchronize
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.runs import read_runs
-from pyplay.recording.controller.opening import open_ledger
-from pyplay.run.history.queries import known_runs, later_changes
-from pyplay.run.history.sharing import synchronize
-from pyplay.run.resume.dry_run import Findings
+from pyplay.resume.dry_run import Findings
+from pyplay.state.recording.controller.opening import open_ledger
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

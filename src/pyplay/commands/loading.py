@@ -19,8 +19,8 @@ def load(project: Project, *, run: bool = True) -> list[LoadedPlaybook]:
     try:
         playbooks = project.load_plays()
     except PlaybookError as error:
-        from pyplay.plan.file.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only for errors
         from pyplay.run.checks.static import with_check_errors  # noqa: PLC0415
+        from pyplay.state.plan.file.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only for errors
 
         for path in filter(is_plan_file, project.request.playbooks):
             hint = "use `pyplay show` or `pyplay apply`"

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.state import timed_name
-from pyplay.calls.login_guard import UNDO, LoginGuard
 from pyplay.ledger.errors import LedgerError
-from pyplay.lifecycle.modes import plain_mode
-from pyplay.recording.controller.opening import open_ledger, uses_ledger
 from pyplay.report.shown import join_names
 from pyplay.run.history_recording.command import CommandRecording
+from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lockout.login_guard import UNDO, LoginGuard
+from pyplay.state.recording.controller.opening import open_ledger, uses_ledger
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -60,7 +60,7 @@ def _take_back(
     if not guard.locked_out:
         return
     from pyplay.commands.reverting import carry_out_undo  # noqa: PLC0415  # few applies need these
-    from pyplay.removal.api import open_lockout_undo  # noqa: PLC0415
+    from pyplay.state.removal.api import open_lockout_undo  # noqa: PLC0415
 
     guard.begin_undo(plain_mode())
     name, project = project.run_id, _for_undo(project)

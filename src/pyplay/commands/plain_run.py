@@ -7,10 +7,10 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.commands.loading import load
-from pyplay.lifecycle.modes import guard_mode, plain_mode
+from pyplay.resume.tracking import tracked
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_project
-from pyplay.run.resume.tracking import tracked
+from pyplay.state.lifecycle.modes import guard_mode, plain_mode
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -68,7 +68,7 @@ def observing_of(project: Project) -> Observing:
     """Return what tells the ledger, if there is one, of the secrets of a command that has no playbook."""
     if not project.has_ledger():
         return nullcontext
-    from pyplay.recording.controller.used_secrets import noting_secrets  # noqa: PLC0415  # only beside a ledger
+    from pyplay.state.recording.controller.used_secrets import noting_secrets  # noqa: PLC0415  # only beside a ledger
 
     return partial(noting_secrets, project, None)
 

@@ -18,14 +18,14 @@ from pyplay.base.diagnostics.model import Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
 from pyplay.executor.spare import SpareWorkers
-from pyplay.plan.file.overrides import request_of
-from pyplay.plan.render.approval import check_can_ask, is_approved
-from pyplay.plan.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.report.names import MACHINE_READABLE, select_reporters
 from pyplay.report.shown import one_line
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_for_planning, open_project
 from pyplay.run.request import RunRequest
+from pyplay.state.plan.file.overrides import request_of
+from pyplay.state.plan.render.approval import check_can_ask, is_approved
+from pyplay.state.plan.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -34,14 +34,14 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.plan.model.records import Proposal
-    from pyplay.plan.model.steps import Plan
-    from pyplay.plan.snapshot.recorder import Recorder
-    from pyplay.planning.controller.apply.stale_plan import EarlyLocks
-    from pyplay.removal.api import Reverts
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller
+    from pyplay.state.apply.controller.stale_plan import EarlyLocks
+    from pyplay.state.plan.model.records import Proposal
+    from pyplay.state.plan.model.steps import Plan
+    from pyplay.state.plan.snapshot.recorder import Recorder
+    from pyplay.state.removal.api import Reverts
 
     Watch = Callable[[Project, Console], None]  # records the run of a project in the history
 
@@ -112,7 +112,7 @@ def plan(request: PlanRequest, caller: Caller) -> Planned:
 
 
 def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
-    from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
+    from pyplay.state.predict.controller import create_plan  # noqa: PLC0415
 
     if request.out is None:  # a plan that is never applied needs no snapshot
         project, console = open_for_planning(replace(request.run, only_shown=True), caller)
@@ -122,7 +122,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
             brief = request.brief and not project.options.verbosity
             document = create_plan.describe(project, made, shows_private=project.shows_private_text, brief=brief)
             return Planned(document, console, _check_with_ledger(project, made), made.is_complete)
-    from pyplay.plan.file import archive, plan_file  # noqa: PLC0415
+    from pyplay.state.plan.file import archive, plan_file  # noqa: PLC0415
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
     key = ensure_key(os.environ)
@@ -143,8 +143,8 @@ def _check_with_ledger(project: Project, made: Plan) -> bool:
     """Warn of what would make the apply of `made` be refused. Return whether the ledger would accept its key."""
     if made.ledger is None or made.destroys:
         return True
-    from pyplay.recording.controller.opening import key_problem, open_ledger  # noqa: PLC0415
-    from pyplay.recording.controller.sources import lost_sources  # noqa: PLC0415
+    from pyplay.state.recording.controller.opening import key_problem, open_ledger  # noqa: PLC0415
+    from pyplay.state.recording.controller.sources import lost_sources  # noqa: PLC0415
 
     with closing(open_ledger(project)) as ledger:
         problem = key_problem(ledger)
@@ -166,7 +166,7 @@ def _make(
         from pyplay.commands.destroy import plan_destroy  # noqa: PLC0415
 
         return plan_destroy(project, console)
-    from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
+    from pyplay.state.predict.controller import create_plan  # noqa: PLC0415
 
     playbooks = load(project)
     if early_locks is not None:
@@ -216,7 +216,7 @@ def plan_and_apply(
     run: RunRequest, request: ApplyRequest, caller: Caller, watch: Watch, rollback: Rollback | None = None
 ) -> int | None:
     """Return the exit code of the apply, or None if the user declines the plan. Raises AuthorError."""
-    from pyplay.planning.controller.apply.stale_plan import EarlyLocks  # noqa: PLC0415
+    from pyplay.state.apply.controller.stale_plan import EarlyLocks  # noqa: PLC0415
 
     is_preview = rollback is not None and rollback.is_preview
     if not (request.auto_approve or is_preview):
@@ -254,7 +254,7 @@ def plan_and_apply(
 
 
 def _preview_code(made: Plan) -> int:
-    from pyplay.plan.model.steps import HostStatus  # noqa: PLC0415
+    from pyplay.state.plan.model.steps import HostStatus  # noqa: PLC0415
 
     if any(host.status is HostStatus.UNREACHABLE for host in made.hosts.values()):
         return 4
@@ -265,8 +265,8 @@ def import_existing(
     request: RunRequest, caller: Caller, *, patterns: Sequence[str], own: bool
 ) -> tuple[Plan, list[LedgerEntry]]:
     """Plan `request`, and record the resources that exist already. Return the plan and their entries."""
-    from pyplay.planning.controller.apply.stale_plan import EarlyLocks  # noqa: PLC0415
-    from pyplay.recording.edit.importing import record_existing  # noqa: PLC0415
+    from pyplay.state.apply.controller.stale_plan import EarlyLocks  # noqa: PLC0415
+    from pyplay.state.recording.edit.importing import record_existing  # noqa: PLC0415
 
     with EarlyLocks("ledger import") as early:
         proposal, project, _ = propose(replace(request, skip_unchanged=False), replace(caller, zygote=None), early)
@@ -287,9 +287,9 @@ def propose(
 
     If `early_locks` is given, the hosts are locked in the ledger before planning starts.
     """
-    from pyplay.plan.model.records import Proposal  # noqa: PLC0415
-    from pyplay.plan.snapshot import capture, recorder  # noqa: PLC0415
-    from pyplay.planning.controller.predict import create_plan  # noqa: PLC0415
+    from pyplay.state.plan.model.records import Proposal  # noqa: PLC0415
+    from pyplay.state.plan.snapshot import capture, recorder  # noqa: PLC0415
+    from pyplay.state.predict.controller import create_plan  # noqa: PLC0415
 
     reads = rollback.reads() if rollback else recorder.Recorder()
     with reads.installed():
@@ -306,7 +306,7 @@ def propose(
 
 def restore(path: str) -> Proposal:
     """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
-    from pyplay.plan.file.plan_file import read_proposal  # noqa: PLC0415
+    from pyplay.state.plan.file.plan_file import read_proposal  # noqa: PLC0415
 
     return read_proposal(path, find_key(os.environ))
 
@@ -314,7 +314,7 @@ def restore(path: str) -> Proposal:
 @contextmanager
 def reopened(proposal: Proposal, opening: Callable[[], tuple[Project, Console]]) -> Generator[tuple[Project, Console]]:
     """Yield the project that `opening` returns. Within the block, it reads what the plan of `proposal` read."""
-    from pyplay.plan.snapshot.capture import replaying  # noqa: PLC0415
+    from pyplay.state.plan.snapshot.capture import replaying  # noqa: PLC0415
 
     with replaying(proposal.snapshot, proposal.plan, proposal.options["playbooks"]) as replay:
         project, console = opening()
@@ -342,11 +342,11 @@ def carry_out(
     """
     from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
     from pyplay.commands.stored_revisions import add_to_playset, supplied  # noqa: PLC0415
-    from pyplay.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
-    from pyplay.planning.controller.apply.run_apply import apply_plan  # noqa: PLC0415
-    from pyplay.planning.controller.apply.summary import warn_of_new_hosts  # noqa: PLC0415
-    from pyplay.planning.worker.apply.task_checks import ApplyOptions  # noqa: PLC0415
-    from pyplay.removal.api import report_left_access  # noqa: PLC0415
+    from pyplay.state.apply.controller.run_apply import apply_plan  # noqa: PLC0415
+    from pyplay.state.apply.controller.summary import warn_of_new_hosts  # noqa: PLC0415
+    from pyplay.state.apply.worker.task_checks import ApplyOptions  # noqa: PLC0415
+    from pyplay.state.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
+    from pyplay.state.removal.api import report_left_access  # noqa: PLC0415
 
     options = ApplyOptions(
         strict=request.strict,
@@ -399,7 +399,7 @@ def _check_removed_for_drift(project: Project, console: Console, plan: Plan) -> 
     if plan.ledger is None or not (plan.orphans.unwanted or plan.orphans.has_work):
         return
     from pyplay.commands.drift import check_drift_again  # noqa: PLC0415
-    from pyplay.recording.controller.opening import open_ledger  # noqa: PLC0415
+    from pyplay.state.recording.controller.opening import open_ledger  # noqa: PLC0415
 
     with closing(open_ledger(project)) as ledger:
         check_drift_again(project, console, ledger, plan.ledger.stack, plan.hosts)

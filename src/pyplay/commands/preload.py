@@ -5,15 +5,15 @@ from __future__ import annotations
 from pyplay.executor.preload import import_all, load, load_shared, unpack
 from pyplay.executor.zygote import Zygote
 
-LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.sql", "pyplay.recording.worker.ledger_view")
+LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.sql", "pyplay.state.recording.worker.ledger_view")
 """Modules that the controller and the workers both need in a run with a ledger."""
 
 PLANNING = (
     *LEDGER,
     "cryptography.hazmat.primitives.ciphers.aead",
     "tempfile",
-    "pyplay.calls.secrecy",
-    "pyplay.recording.worker.rule_records",
+    "pyplay.state.calls.secrecy",
+    "pyplay.state.recording.worker.rule_records",
 )
 """Further modules that both the controller and workers need for a plan or an apply."""
 
@@ -40,18 +40,18 @@ def applying_zygote() -> Zygote:
     """
     load_shared()
     load()
-    import_all("pyplay.planning.worker.apply.apply_mode", "pyplay.plan.snapshot.view", *PLANNING)
+    import_all("pyplay.state.apply.worker.apply_mode", "pyplay.state.plan.snapshot.view", *PLANNING)
     return Zygote(_load_ssh, unpack)
 
 
 def _load_for_recording() -> None:
     load()
-    import_all("pyplay.lifecycle.item")
+    import_all("pyplay.state.lifecycle.item")
 
 
 def _load_for_plan() -> None:
     load()
-    import_all("pyplay.planning.worker.predict.plan_mode")
+    import_all("pyplay.state.predict.worker.plan_mode")
     _load_ssh()
 
 

@@ -6,19 +6,19 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.calls.worker_session import LastingRun
-from pyplay.lifecycle.modes import plain_mode
-from pyplay.recording.controller.hosts import hosts_of, resolve_intents, review_machines
-from pyplay.recording.controller.opening import (
+from pyplay.run.runs import start_workers
+from pyplay.run.worker_session import LastingRun
+from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.recording.controller.hosts import hosts_of, resolve_intents, review_machines
+from pyplay.state.recording.controller.opening import (
     open_ledger,
     project_of,
     stack_of,
 )
-from pyplay.recording.controller.rebuilt_hosts import forget_rebuilt
-from pyplay.recording.controller.recorded_runs import Recording, join_stack
-from pyplay.recording.controller.run_scans import RunScans
-from pyplay.removal.api import restricting_option
-from pyplay.run.runs import start_workers
+from pyplay.state.recording.controller.rebuilt_hosts import forget_rebuilt
+from pyplay.state.recording.controller.recorded_runs import Recording, join_stack
+from pyplay.state.recording.controller.run_scans import RunScans
+from pyplay.state.removal.api import restricting_option
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence

@@ -13,30 +13,30 @@ from pyplay.base.source.vault import VaultSecrets
 from pyplay.commands.later_changes import risks_of_later_runs
 from pyplay.commands.loading import load
 from pyplay.commands.plain_run import run_loaded, work_in_ledger
-from pyplay.lifecycle.modes import plain_mode
-from pyplay.plan.file.overrides import absolute, request_of
+from pyplay.resume import checkpoint_files, routes
+from pyplay.resume.checkpoint import open_file
+from pyplay.resume.configuration import restore
+from pyplay.resume.dry_run import DryRun, Findings
+from pyplay.resume.fingerprints import environment_digests
+from pyplay.resume.model import Checkpoint, Stop
+from pyplay.resume.replay import Choices, Replay
+from pyplay.resume.stopped_runs import find
+from pyplay.resume.tracking import concluding
 from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.history_recording.command import recorded
 from pyplay.run.opening import open_for_planning, open_project, open_quietly
-from pyplay.run.resume import checkpoint_files, routes
-from pyplay.run.resume.checkpoint import open_file
-from pyplay.run.resume.configuration import restore
-from pyplay.run.resume.dry_run import DryRun, Findings
-from pyplay.run.resume.fingerprints import environment_digests
-from pyplay.run.resume.model import Checkpoint, Stop
-from pyplay.run.resume.replay import Choices, Replay
-from pyplay.run.resume.stopped_runs import find
-from pyplay.run.resume.tracking import concluding
 from pyplay.run.runs import run_playbooks
+from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.plan.file.overrides import absolute, request_of
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator, Mapping, Sequence
 
+    from pyplay.resume.checkpoint import CheckpointFile
+    from pyplay.resume.configuration import Restored
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
-    from pyplay.run.resume.checkpoint import CheckpointFile
-    from pyplay.run.resume.configuration import Restored
     from pyplay.scheduler.context import RunContext
 
 _MAX_LINES = 40

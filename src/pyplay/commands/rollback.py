@@ -29,19 +29,19 @@ from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.revisions import load_revision
 from pyplay.ledger.runs import moves_since
 from pyplay.ledger.store.sql import connect
-from pyplay.plan.file.overrides import absolute_options, request_of
-from pyplay.plan.model.snapshot import STAT
-from pyplay.plan.render.approval import check_can_ask
-from pyplay.plan.snapshot.revision import Revision, RevisionRecorder
-from pyplay.recording.controller.opening import check_key, check_workspace
-from pyplay.recording.controller.revisions import runs_by_stack
-from pyplay.removal.api import FAILED, Reverts, shares_of
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.console import write_err
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.passwords import vault_secrets
 from pyplay.run.project import Project
 from pyplay.run.request import RunRequest
+from pyplay.state.plan.file.overrides import absolute_options, request_of
+from pyplay.state.plan.model.snapshot import STAT
+from pyplay.state.plan.render.approval import check_can_ask
+from pyplay.state.plan.snapshot.revision import Revision, RevisionRecorder
+from pyplay.state.recording.controller.opening import check_key, check_workspace
+from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.removal.api import FAILED, Reverts, shares_of
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -50,10 +50,10 @@ if TYPE_CHECKING:
     from pyplay.base.config.settings import Settings
     from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.recording.controller.releases import Subject
-    from pyplay.removal.api import Share
     from pyplay.run.console import Console
     from pyplay.run.request import Caller
+    from pyplay.state.recording.controller.releases import Subject
+    from pyplay.state.removal.api import Share
 
 _RECORDS = ("ledger", "ledger_url", "ledger_vault_id", "workspace", "history", "history_url")
 """The settings that are those of today, and not the revision's."""

@@ -10,8 +10,8 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.calls.direct_calls import base_directory
-from pyplay.calls.direct_mode import as_options
+from pyplay.state.calls.direct_calls import base_directory
+from pyplay.state.calls.direct_mode import as_options
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.hosts.option_sources import CONNECTION_VARIABLES, defined_names
 from pyplay.transport.connection.kinds import BECOME_METHODS

@@ -13,16 +13,16 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.source.paths import directories_with_ledger
 from pyplay.base.source.project_roots import project_name
 from pyplay.base.state import state_directory
+from pyplay.history.queries import regular_changes
+from pyplay.history.sharing import synchronize
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.location import is_other_project, ledger_key, ledger_location, root_of
 from pyplay.ledger.runs import amend
 from pyplay.ledger.store.sql import connect
-from pyplay.recording.controller.releases import newest_release, rollback_command, runs_after
-from pyplay.recording.controller.revisions import runs_by_stack
-from pyplay.recording.git import Git
 from pyplay.report.shown import join_names
-from pyplay.run.history.queries import regular_changes
-from pyplay.run.history.sharing import synchronize
+from pyplay.state.recording.controller.releases import newest_release, rollback_command, runs_after
+from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.recording.git import Git
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -31,8 +31,8 @@ if TYPE_CHECKING:
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.recording.controller.releases import Subject
     from pyplay.run.request import RunRequest
+    from pyplay.state.recording.controller.releases import Subject
 
 _LIST_HINT = "`pyplay runs applied` lists the runs and their revisions"
 

@@ -12,13 +12,13 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.vault import is_vault_text
 from pyplay.ledger.location import path_in_project
-from pyplay.plan.model.snapshot import CONTENT
+from pyplay.state.plan.model.snapshot import CONTENT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from pyplay.base.source.vault import VaultSecrets
-    from pyplay.plan.snapshot.revision import Revision
+    from pyplay.state.plan.snapshot.revision import Revision
 
 _VAULT_TEXT = re.compile(rb"\$ANSIBLE_VAULT;[^\r\n]*(?:\s+[0-9a-f]{2,}(?=\s|$))+")
 

@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.revisions import add_contents, load_revision, playset_revision
-from pyplay.recording.controller.opening import open_ledger
-from pyplay.recording.controller.revisions import rolled_back, runs_by_stack
+from pyplay.state.recording.controller.opening import open_ledger
+from pyplay.state.recording.controller.revisions import rolled_back, runs_by_stack
 
 if TYPE_CHECKING:
-    from pyplay.plan.model.records import Proposal
-    from pyplay.plan.model.steps import Basis
-    from pyplay.planning.controller.apply.progress import Supplied
     from pyplay.run.project import Project
+    from pyplay.state.apply.controller.progress import Supplied
+    from pyplay.state.plan.model.records import Proposal
+    from pyplay.state.plan.model.steps import Basis
 
 
 def warn_if_rolled_back(project: Project, basis: Basis) -> None:
@@ -27,7 +27,7 @@ def warn_if_rolled_back(project: Project, basis: Basis) -> None:
         runs = runs_by_stack(ledger).get(basis.stack, [])
         if not ((run := rolled_back(runs)) and basis.checkout):
             return
-        from pyplay.plan.snapshot.revision import PACK, Revision
+        from pyplay.state.plan.snapshot.revision import PACK, Revision
 
         stored = load_revision(ledger, run.revision, only=PACK)  # the packs have the digests of all files
     if stored and Revision.unpacked(stored).moved_to(basis.checkout.root).is_checked_out(project.request.options()):
@@ -38,9 +38,9 @@ def warn_if_rolled_back(project: Project, basis: Basis) -> None:
 
 def supplied(proposal: Proposal, project: Project) -> Supplied | None:
     """Return the revision of an apply that has a ledger."""
-    from pyplay.plan.snapshot.capture import read_contents
-    from pyplay.plan.snapshot.revision import Revision
-    from pyplay.planning.controller.apply.progress import Supplied
+    from pyplay.state.apply.controller.progress import Supplied
+    from pyplay.state.plan.snapshot.capture import read_contents
+    from pyplay.state.plan.snapshot.revision import Revision
 
     basis = proposal.plan.ledger
     if basis is None or basis.checkout is None:
@@ -52,7 +52,7 @@ def supplied(proposal: Proposal, project: Project) -> Supplied | None:
 
 def add_to_playset(proposal: Proposal, project: Project, directory: str) -> None:
     """Add the files that the apply has read to the ledger's copy of the playset's snapshot in `directory`."""
-    from pyplay.plan.snapshot.capture import read_contents
+    from pyplay.state.plan.snapshot.capture import read_contents
 
     contents = read_contents(proposal.snapshot, lambda path: path.startswith(f"{directory}/"))
     with closing(open_ledger(project)) as ledger:

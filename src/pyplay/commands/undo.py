@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.commands.reverting import carry_out_undo, end_command, open_command
-from pyplay.removal.api import RESTORE_FILES_OPTION, open_undo, playbooks_of_run
+from pyplay.state.removal.api import RESTORE_FILES_OPTION, open_undo, playbooks_of_run
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -17,12 +17,12 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.locks import busy_warning
 from pyplay.ledger.projects import has_resources, other_projects
-from pyplay.recording.controller.hosts import hosts_of
-from pyplay.recording.controller.opening import open_ledger, project_of, stack_of
-from pyplay.recording.controller.pending_work import LedgerWork
-from pyplay.recording.controller.used_secrets import noting_secrets
 from pyplay.run.timeouts import without_hanging
 from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.state.recording.controller.hosts import hosts_of
+from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
+from pyplay.state.recording.controller.pending_work import LedgerWork
+from pyplay.state.recording.controller.used_secrets import noting_secrets
 
 if TYPE_CHECKING:
     from collections.abc import Generator

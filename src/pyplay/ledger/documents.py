@@ -47,7 +47,7 @@ SOURCES = "sources"
 """One document per set of inventory sources, with their names. Its own name is the value of `Claim.sources`."""
 
 RENEWALS = "renewals"
-"""One document per stack and scope, with the read records of its claims. See `recording.controller.read_records`."""
+"""One document per stack and scope, with the read records of its claims. """
 
 READS, TASKS = "reads", "tasks"
 """What read records share: what a run has read, and which tasks it had. Each is named by the digest of its body."""
@@ -56,7 +56,7 @@ SUPERSEDED = "superseded"
 """One document per run that has read other sources than earlier runs, with the read records that it has replaced."""
 
 WANTED = "wanted"
-"""One document per stack, which says which run last wanted each claim. See `recording.controller.last_declared`."""
+"""One document per stack, which says which run last wanted each claim. """
 
 HOST = HOST_KIND
 """One document per stack and host. See `pyplay.ledger.host_records`."""
@@ -67,7 +67,7 @@ PENDING = "owed"
 ACTION_HOSTS = "action hosts"
 """One document per stack, with the host of each action that runs on only one.
 
-See `recording.controller.applied_actions`.
+See `state.recording.controller.applied_actions`.
 """
 
 KEY = "key"

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class StepDigests(NamedTuple):
-    """The actions and undecided steps of the last successful apply. See `recording.controller.step_signatures`.
+    """The actions and undecided steps of the last successful apply. See `state.recording.controller.step_signatures`.
 
     Attributes:
         ran: The steps that ran, in their order.
@@ -56,13 +56,13 @@ class Action(NamedTuple):
 
 
 class LastChange(NamedTuple):
-    """A run that is the last to have changed some task. See `recording.controller.last_changes`.
+    """A run that is the last to have changed some task. See `state.recording.controller.last_changes`.
 
     Attributes:
         run: The name of the run.
         serial: The ledger's count of writes, by which the run is newer or older than a plan.
         plan: The fingerprint of its saved plan, or "".
-        inputs: The keyed digest of all that the user supplied (see `plan.snapshot.supplied`).
+        inputs: The keyed digest of all that the user supplied (see `state.plan.snapshot.supplied`).
         tasks: By `task_key`, the keyed digest of the task's signatures, or "" if it has none. Before schema 10 it is
             None, which stands for all tasks of the host.
     """
@@ -94,7 +94,7 @@ class HostRecord(NamedTuple):
 
     Attributes:
         steps: The steps of the last successful apply, by which a plan tells what is new.
-        reversals: The digests of the changes that it has reversed. See `recording.controller.reversals`.
+        reversals: The digests of the changes that it has reversed. See `state.recording.controller.reversals`.
         actions: The actions of that apply, by which a plan names those that are dropped.
         changes: The inputs from which each task last changed the host, so that no older plan rolls that back.
         trees: The trees that `synchronize` has sent from another machine, as pairs of destination and task name. They

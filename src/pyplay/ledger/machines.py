@@ -8,7 +8,7 @@ them: they can only make pyplay trust it less. Proof comes from an anchor, such 
 
 The functions here compare two mappings:
 
-    seen    the identity of the machine that has answered one call (see `calls.routes`)
+    seen    the identity of the machine that has answered one call (see `state.calls.routes`)
     known   the ledger's record of a name: the anchors, machine id and host key, and each binding that it has had
 
 Both have the connection variables that lead to the machine, such as `ansible_host`, under the stored key "words".

@@ -26,7 +26,7 @@ class RunRecord:
         operation: `run`, `apply`, `prune`, `destroy`, `undo` or the like.
         project, directory: Its `origin_of_run`. None if the release has not recorded that.
         process: Identifies its process, which holds its locks (see `locks.process_name`). Empty before release 0.9.
-        sources: The digest of its inventory sources (see `recording.controller.sources`). None before schema 10.
+        sources: The digest of its inventory sources (see `state.recording.controller.sources`). None before schema 10.
         ended: When it has ended, or "" if it has not.
         seen: By host, the number of tasks that have run.
         changed: The number of resources that it has changed. None until it ends.
@@ -47,7 +47,7 @@ class RunRecord:
             have left them drained.
         undone_hosts: The hosts on which an undo has rolled back all that it can.
         restored_tasks: By host, the digests of the tasks whose observed files an undo has restored.
-        revision: For an apply, the name of its revision (see `recording.controller.revisions`), or "" if it has none.
+        revision: The name of an apply's revision (see `state.recording.controller.revisions`), or "" if it has none.
         commit: The git commit from which that revision was applied, if any.
         selection: The options of that apply which select tasks, such as `tags`.
         incomplete: The hosts of its plan that have not completed the revision.

@@ -389,7 +389,7 @@ class Writer:
 def _note_of_user(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_first: bool) -> dict[str, Any]:
     """Return the undo data that says how the report of `user`, a `Claim.limited_user`, has shaped `entry`.
 
-    `removal.execute.trust` reads these keys, and limits a removal to the rights of the users in them:
+    `state.removal.execute.trust` reads these keys, and limits a removal to the rights of the users in them:
 
     first_user   has reported the state that a removal returns to (`is_first`)
     users        have reported some state of the resource

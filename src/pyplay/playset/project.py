@@ -46,11 +46,11 @@ from pyplay.playset.sync.jobs import ProcessJobs
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.templates import Templates
 from pyplay.playset.text import Line, event_line
-from pyplay.recording.controller.opening import check_workspace, open_ledger
 from pyplay.report.masking import mask_texts
 from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
+from pyplay.state.recording.controller.opening import check_workspace, open_ledger
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -17,8 +17,8 @@ from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.transitions import desire
 from pyplay.playset.sync.syncer import Syncer
 from pyplay.playset.text import Line, difference_line
-from pyplay.recording.controller.opening import check_workspace
 from pyplay.report.shown import join_names
+from pyplay.state.recording.controller.opening import check_workspace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

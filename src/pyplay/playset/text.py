@@ -6,11 +6,11 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pyplay.plan.render.plan_text import pluralize
 from pyplay.playset.compare import Action
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN, Override
 from pyplay.playset.sync.events import Event, timestamp
 from pyplay.report.shown import join_names
+from pyplay.state.plan.render.plan_text import pluralize
 
 Document = Mapping[str, Any]
 

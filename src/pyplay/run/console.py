@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.config.options import RunOptions
     from pyplay.base.config.settings import Settings
+    from pyplay.history.recorder import HistoryRecorder
     from pyplay.language.templating.secrets import SecretTexts
     from pyplay.report.assembly import ReporterFactory
     from pyplay.report.growing import RememberingMask
@@ -26,7 +27,6 @@ if TYPE_CHECKING:
     from pyplay.report.names import ReporterChoice
     from pyplay.report.output import Output
     from pyplay.run.event_diffs import EventDiffs
-    from pyplay.run.history.recorder import HistoryRecorder
     from pyplay.run.project import Project
     from pyplay.run.run_log import RunLog
     from pyplay.tasks.contract.events import Fanout, Reporter

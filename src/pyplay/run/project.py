@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.base.config.options import RunOptions
     from pyplay.base.source.shapes import Variables
     from pyplay.base.source.vault import VaultSecrets
+    from pyplay.history.identity import HostIdentities
     from pyplay.language.collections.finder import Collections
     from pyplay.language.inventory.context import SourceParser
     from pyplay.language.inventory.layers import VarsSource
@@ -52,7 +53,6 @@ if TYPE_CHECKING:
     from pyplay.plugins.adapters.user_plugins import UserPlugins
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
     from pyplay.report.secret_files import SecretFiles
-    from pyplay.run.history.identity import HostIdentities
     from pyplay.run.request import Caller, RunRequest
     from pyplay.transport.shipping.search import ModuleSearch
 
@@ -192,8 +192,8 @@ class Project:
     @cached_property
     def identities(self) -> HostIdentities:
         """What tells the inventory's hosts from their namesakes in others."""
+        from pyplay.history.identity import HostIdentities  # noqa: PLC0415  # listings need neither
         from pyplay.language.inventory.varfiles import VarsFiles  # noqa: PLC0415
-        from pyplay.run.history.identity import HostIdentities  # noqa: PLC0415  # listings need neither
 
         directory = next(iter(self.directories), self.directory)
         files = VarsFiles(directory, vault=self.vault, extensions=self.settings.yaml_valid_extensions)

@@ -88,7 +88,7 @@ class RunRequest:
     only: Sequence[str] = ()
     force_removal: bool = False
     on_lockout: str | None = None
-    # set by `planning`: the run makes a plan, and that plan will not be applied
+    # set by `state.predict`: the run makes a plan, and that plan will not be applied
     planning: bool = False
     only_shown: bool = False
 

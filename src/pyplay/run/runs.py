@@ -1,7 +1,7 @@
 """Run a project's playbooks: start the workers, connect them to the scheduler, and run the scheduler.
 
 Every kind of run goes through `run_playbooks`: playbooks, ad-hoc commands, plans, applies, and the module calls of
-`calls.direct_calls`. The workers are forked by the *zygote*, a process that imports the workers' code
+`state.calls.direct_calls`. The workers are forked by the *zygote*, a process that imports the workers' code
 while the controller is still parsing.
 """
 

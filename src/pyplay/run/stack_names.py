@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.project_roots import project_name
-from pyplay.run.history.origin import playbook_identity
+from pyplay.history.origin import playbook_identity
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from pyplay.history.rows import Playbook
     from pyplay.ledger.moves import Move
-    from pyplay.run.history.rows import Playbook
     from pyplay.run.project import Project
 
 

@@ -8,9 +8,7 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.language.inventory.patterns import names_within
-from pyplay.report.shown import one_line
-from pyplay.run.history.findings import (
+from pyplay.history.findings import (
     DRIFT,
     DRIFTED,
     ERROR,
@@ -23,16 +21,18 @@ from pyplay.run.history.findings import (
     UNMANAGED,
     Finding,
 )
-from pyplay.run.history.identity import source_identity
-from pyplay.run.history.origin import digest, playbook_identity
-from pyplay.run.history.rows import MOVE_SEPARATOR
+from pyplay.history.identity import source_identity
+from pyplay.history.origin import digest, playbook_identity
+from pyplay.history.rows import MOVE_SEPARATOR
+from pyplay.language.inventory.patterns import names_within
+from pyplay.report.shown import one_line
 from pyplay.run.stack_names import playbooks_of_stack, renamed_playbooks
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+    from pyplay.history.rows import Playbook
     from pyplay.ledger.moves import Move
-    from pyplay.run.history.rows import Playbook
     from pyplay.run.project import Project
 
 

@@ -46,7 +46,7 @@ class TemplarSource(Protocol):
 
 
 class Observer:
-    """Hooks that the scheduler calls during a run. `planning` overrides them to make or apply a plan.
+    """Hooks that the scheduler calls during a run. `state` overrides them to make or apply a plan.
 
     The default implementations do nothing, and do not affect the run.
     """

@@ -70,7 +70,7 @@ _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, 
 
 
 class Examiner(Protocol):
-    """Extends a module so that it also reports the resources that it manages (see `calls.examine`)."""
+    """Extends a module so that it also reports the resources that it manages (see `state.calls.examine`)."""
 
     def __call__(self, module: BuiltModule, access: HostAccess) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return the extended module, and the extra instructions for the host (None for a plain call)."""
@@ -78,7 +78,7 @@ class Examiner(Protocol):
 
 
 type EarlyAnswer = Callable[[RunnerClient, ModuleCall], Awaitable[CallResult | None]]
-"""Returns the answer to a call that has been sent before its task was reached, if any (see `calls.read_ahead`)."""
+"""Returns the answer to a call that was sent before its task was reached, if any (see `state.calls.read_ahead`)."""
 
 
 class Device(Protocol):

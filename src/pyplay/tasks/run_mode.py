@@ -32,7 +32,7 @@ class RunnableTask(Protocol):
 
 
 class RunMode:
-    """Decides how a worker runs tasks. This class runs them as they are; `planning` has the other modes.
+    """Decides how a worker runs tasks. This class runs them as they are; `state` has the other modes.
 
     Each worker has its own copy. That of a plan or an apply has `early_answers`.
     """

@@ -43,14 +43,14 @@ GENERAL = {
     "executor/cluster/zones.py": "pyplay_zone, which is in the table",
     "run/checks/cluster.py": "whether a connection variable is a template",
     "run/checks/static.py": "whether a role's argument is defined",
-    "run/resume/routes.py": "a host's connection, address, port and user, only to compare them",
-    "run/resume/fingerprints.py": "what templates name, to notice edits",
-    "planning/worker/predict/signatures.py": "what templates name, to notice edits",
-    "removal/execute/dry_run.py": "whether what templates name is defined",
+    "resume/routes.py": "a host's connection, address, port and user, only to compare them",
+    "resume/fingerprints.py": "what templates name, to notice edits",
+    "state/predict/worker/signatures.py": "what templates name, to notice edits",
+    "state/removal/execute/dry_run.py": "whether what templates name is defined",
     "commands/explain/place.py": "the variable that the user asks about, and what its templates name",
     "commands/explain/definitions.py": "as `commands/explain/place.py`",
     "commands/rollback_logins.py": "the names of option_sources.CONNECTION_VARIABLES, before any task has run",
-    "recording/worker/holding.py": "the magic variables with the hosts of a play and of a batch",
+    "state/recording/worker/holding.py": "the magic variables with the hosts of a play and of a batch",
     "commands/doctor/examine.py": "a host's connection and become method, only to report them",
     "scheduler/graph/preview.py": "what templates name",
     "language/templating/accumulation.py": "what templates name",
@@ -66,8 +66,8 @@ GENERAL = {
     "tasks/hosts/ssh_aliases.py": "the tables of paramiko and libssh",
     "tasks/hosts/destinations.py": "the names of option_sources.CONNECTION_VARIABLES",
     "tasks/hosts/container_options.py": "the tables of engines",
-    "calls/secrecy.py": "the answers to private prompts, to encrypt them",
-    "planning/worker/predict/present_values.py": "the present value of a variable that a task is about to set",
+    "state/calls/secrecy.py": "the answers to private prompts, to encrypt them",
+    "state/predict/worker/present_values.py": "the present value of a variable that a task is about to set",
     "plugins/api/variables.py": "what a plugin reads of its variables",
     "plugins/tasks/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",
     "tasks/hand_over.py": "pyplay_ansible, which is in the table, and the options of the route",
@@ -265,18 +265,6 @@ def test_address_and_user_may_come_from_data(name: str) -> None:
 def test_every_keyword_that_is_read_as_an_option_is_listed() -> None:
     """An include's `apply` renders keywords early, and takes from this list which of them are options."""
     code = "".join(
-        path.read_text()
-        for package in (
-            "tasks",
-            "planning",
-            "removal",
-            "lifecycle",
-            "recording",
-            "inspection",
-            "calls",
-            "plan",
-            "plugins/tasks",
-        )
-        for path in (SOURCE / package).rglob("*.py")
+        path.read_text() for package in ("tasks", "state", "plugins/tasks") for path in (SOURCE / package).rglob("*.py")
     )
     assert set(re.findall(r"sources\.keyword\((?:[\w.]*task)\.(\w+)\)", code)) == reads.OPTION_KEYWORDS.keys()

@@ -28,7 +28,7 @@ REASONS = {
     "a constant, a number or the name of a variable": {
         "playset/project.py": 1, "language/playbook/fields.py": 1, "language/playbook/taskparse.py": 1,
         "language/templating/lookups/variables.py": 1, "language/templating/text_files.py": 1,
-        "lifecycle/triggers.py": 1, "plugins/api/templar.py": 2, "plugins/api/ansible/inventory/data.py": 1, "commands/explain/place.py": 1,
+        "state/lifecycle/triggers.py": 1, "plugins/api/templar.py": 2, "plugins/api/ansible/inventory/data.py": 1, "commands/explain/place.py": 1,
     },
     "a host's name, but only as a quoted string": {"tasks/keywords.py": 2, "language/variables/magic.py": 1},
     "a playbook or a plugin asks for it": {

@@ -12,7 +12,7 @@ from ledger_rows import KEY, ledger_at, report
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
 from pyplay.ledger.model import Key
-from pyplay.recording.controller import recovery
+from pyplay.state.recording.controller import recovery
 
 if TYPE_CHECKING:
     from command_line import CommandLine

@@ -12,11 +12,11 @@ from hypothesis import strategies as st
 from resource_cases import ACCESS, BUILDER, Machine
 
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.calls.examine import Terms, examine
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.declarations import Declaration, Declarations
 from pyplay.ledger.resources.entries import BadResourceError, resources_of
-from pyplay.plan.model.steps import Call
+from pyplay.state.calls.examine import Terms, examine
+from pyplay.state.plan.model.steps import Call
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from pyplay.ledger.resources.entries import BadResourceError, resources_of
-from pyplay.plan.model.forecast import Effect, Forecast
+from pyplay.state.plan.model.forecast import Effect, Forecast
 
 
 def made(path: str, **more: Any) -> dict[str, Any]:

@@ -9,12 +9,12 @@ import pytest
 from hosts import drive
 from resource_cases import BUILDER, CALLS, UNTRIED, Caller, Machine, call_of, rows
 
-from pyplay.calls.protocol import observing_call
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.state.calls.protocol import observing_call
 from pyplay.transport.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
-    from pyplay.calls.examine import Finding
+    from pyplay.state.calls.examine import Finding
 
 
 def claimed(finding: Finding) -> dict[ResourceId, Resource]:

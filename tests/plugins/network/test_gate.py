@@ -8,11 +8,11 @@ from contextlib import closing
 import pytest
 from vendors import vendor_device
 
-from pyplay.planning.worker.predict.forecast_log import ForecastLog
-from pyplay.planning.worker.predict.removed_lines import RemovedLines
 from pyplay.plugins.network.commands import only_shows
 from pyplay.plugins.network.gate import Effect
 from pyplay.plugins.network.httpapi import HttpMessage
+from pyplay.state.predict.worker.forecast_log import ForecastLog
+from pyplay.state.predict.worker.removed_lines import RemovedLines
 
 MODULE = """\
 import os

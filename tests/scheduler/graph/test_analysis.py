@@ -8,9 +8,9 @@ import pytest
 from graph_plays import GraphPlay
 
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.plan.render.pictures import pictures
 from pyplay.scheduler.graph.algorithms import essential_edges
 from pyplay.scheduler.graph.build import Draft, build
+from pyplay.state.plan.render.pictures import pictures
 
 if TYPE_CHECKING:
     from pathlib import Path

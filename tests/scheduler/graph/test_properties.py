@@ -12,13 +12,13 @@ from hypothesis import strategies as st
 from pyplay.base.diagnostics.model import Origin
 from pyplay.language.playbook.model import Task
 from pyplay.ledger import model as ledger
-from pyplay.plan.model.removals import Disposition, Removal
-from pyplay.removal.common.order import Graph
 from pyplay.scheduler.graph.algorithms import cycles, essential_edges, sort
 from pyplay.scheduler.graph.build import Draft, Item, Orphan, build
 from pyplay.scheduler.graph.model import Dependency, Reason
 from pyplay.scheduler.graph.slots import Job, SlotRequest, Slots
 from pyplay.scheduler.graph.walk import HostWalk, Route
+from pyplay.state.plan.model.removals import Disposition, Removal
+from pyplay.state.removal.common.order import Graph
 
 Needs = list[set[int]]
 patient = settings(deadline=None, max_examples=100)

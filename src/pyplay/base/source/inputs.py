@@ -4,7 +4,7 @@
 inputs through the functions here. They delegate to the *view*, the `InputView` that is installed in this process:
 
 - In a plain run, the view asks the system.
-- While a plan is made, a view from `plan.snapshot` asks the system and records each result.
+- While a plan is made, a view from `state.plan.snapshot` asks the system and records each result.
 - During an apply, another view replays the recorded results.
 
 The view is global to the process, like the working directory. Otherwise it would have to be passed through every

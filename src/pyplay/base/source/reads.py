@@ -145,7 +145,7 @@ READS = (
     ),
     VariableRead(
         "ansible_play_batch",
-        "planning.worker.observe.overlaps: only its length; a magic variable outranks facts",
+        "state.apply.observe.overlaps: only its length; a magic variable outranks facts",
         SetBy.HOSTS,
     ),
     VariableRead("pyplay_ansible", "tasks.ansible_core.programs: the ansible-playbook to run", SetBy.USERS),

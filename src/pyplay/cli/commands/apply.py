@@ -45,7 +45,7 @@ def command(**params: Any) -> int:
     used with it.
     """
     from pyplay.commands import plan_and_apply  # noqa: PLC0415  # --help needs none of it
-    from pyplay.plan.file.archive import is_plan_file  # noqa: PLC0415
+    from pyplay.state.plan.file.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
     paths = params["playbooks"]
@@ -65,7 +65,7 @@ def _overrides(context: click.Context) -> dict[str, Any]:
 
     They may change how hosts are reached and what is shown, but never what the saved plan does.
     """
-    from pyplay.plan.file.overrides import PASSWORD_OPTIONS  # noqa: PLC0415  # --help needs none of it
+    from pyplay.state.plan.file.overrides import PASSWORD_OPTIONS  # noqa: PLC0415  # --help needs none of it
 
     own = click.command()(o.shared(APPLY_OPTIONS, o.CONNECTION)(lambda: None)).params
     allowed = _OVERRIDABLE.union(*PASSWORD_OPTIONS) | {parameter.name for parameter in own}

@@ -194,9 +194,9 @@ def _complete_in_list(word: str, all_names: Iterable[str]) -> list[str]:
 def _runs(command: str, start: str) -> Iterable[str]:
     """Return the newest runs that `command` can take, and whose ids begin with `start`."""
     from pyplay.base.state import state_directory  # noqa: PLC0415
-    from pyplay.run.history.database import reading  # noqa: PLC0415  # only for the ids of runs
-    from pyplay.run.history.queries import History  # noqa: PLC0415
-    from pyplay.run.resume import checkpoint_files  # noqa: PLC0415
+    from pyplay.history.database import reading  # noqa: PLC0415  # only for the ids of runs
+    from pyplay.history.queries import History  # noqa: PLC0415
+    from pyplay.resume import checkpoint_files  # noqa: PLC0415
 
     if command == "resume":
         return [name.partition(".")[0] for name in checkpoint_files.unexpired()]

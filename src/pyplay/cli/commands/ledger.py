@@ -25,20 +25,20 @@ from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
+from pyplay.history.queries import Document, with_run_keys
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.runs import holders_of_running, read_runs
 from pyplay.ledger.shown import details_of, in_words, summary_of
 from pyplay.ledger.store import dump
-from pyplay.recording.controller.opening import check_workspace, open_ledger
-from pyplay.recording.edit import editing
 from pyplay.report.shown import one_line
-from pyplay.run.history.queries import Document, with_run_keys
 from pyplay.run.history_recording.command import record_findings
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import REQUEST_FIELDS
 from pyplay.run.status_notes import of_moves
+from pyplay.state.recording.controller.opening import check_workspace, open_ledger
+from pyplay.state.recording.edit import editing
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
@@ -270,7 +270,7 @@ def rekey_workspace(project: Project, ledger: Ledger, *, new_key_file: str) -> N
     Run this with the current key, which the workspace then no longer accepts. No data is lost. If the command is
     interrupted, run it again.
     """
-    from pyplay.recording.edit.rekey import rekey  # noqa: PLC0415  # the other subcommands do not need it
+    from pyplay.state.recording.edit.rekey import rekey  # noqa: PLC0415  # the other subcommands do not need it
 
     for line in rekey(project, ledger, Path(os.path.expanduser(new_key_file))):  # noqa: PTH111  # never raises
         _print_line(line)
@@ -294,7 +294,7 @@ def purge_history(
     Without a RUN, this deletes all undo data, and all revisions but the newest of each stack. It also deletes what
     remains of replaced machines, and of stacks that were destroyed or forgotten.
     """
-    from pyplay.recording.edit.purge import purge  # noqa: PLC0415  # the other subcommands do not need it
+    from pyplay.state.recording.edit.purge import purge  # noqa: PLC0415  # the other subcommands do not need it
 
     if names and keep:
         raise click.UsageError("specify either the runs to purge or --keep")
@@ -355,7 +355,7 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
 def import_resources(**params: Any) -> int:
     """Add existing resources that the playbooks declare to the ledger."""
     from pyplay.commands.plan_and_apply import import_existing  # noqa: PLC0415  # the other subcommands run no task
-    from pyplay.recording.edit.importing import skipped_note  # noqa: PLC0415
+    from pyplay.state.recording.edit.importing import skipped_note  # noqa: PLC0415
 
     plan, entries = import_existing(o.request(params), o.caller(params), patterns=params["only"], own=params["own"])
     _print_entries("Imported", entries)

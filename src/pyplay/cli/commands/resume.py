@@ -64,8 +64,8 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
 
 
 def _list(*, as_json: bool) -> int:
-    from pyplay.run.history.queries import with_run_keys  # noqa: PLC0415  # --help needs none of it
-    from pyplay.run.resume.stopped_runs import describe_all  # noqa: PLC0415
+    from pyplay.history.queries import with_run_keys  # noqa: PLC0415  # --help needs none of it
+    from pyplay.resume.stopped_runs import describe_all  # noqa: PLC0415
 
     runs = describe_all()
     if as_json:
@@ -78,8 +78,8 @@ def _list(*, as_json: bool) -> int:
 
 
 def _discard(run: str | None, *, is_check: bool) -> int:
-    from pyplay.run.resume.checkpoint import discard  # noqa: PLC0415  # --help needs none of it
-    from pyplay.run.resume.stopped_runs import describe, find  # noqa: PLC0415
+    from pyplay.resume.checkpoint import discard  # noqa: PLC0415  # --help needs none of it
+    from pyplay.resume.stopped_runs import describe, find  # noqa: PLC0415
 
     path = find(run)
     text = _text_of(describe(path))

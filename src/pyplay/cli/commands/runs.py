@@ -19,13 +19,13 @@ from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.cli.tools.ledger_options import OF_STACK, WORKSPACE
-from pyplay.run.history import text, trimming
-from pyplay.run.history.comparing import compare
-from pyplay.run.history.database import writing
-from pyplay.run.history.queries import Document, History, RunFilter
-from pyplay.run.history.schema import OUTCOMES
-from pyplay.run.history.sharing import Sharing, reading_shared
-from pyplay.run.resume import checkpoint_files
+from pyplay.history import text, trimming
+from pyplay.history.comparing import compare
+from pyplay.history.database import writing
+from pyplay.history.queries import Document, History, RunFilter
+from pyplay.history.schema import OUTCOMES
+from pyplay.history.sharing import Sharing, reading_shared
+from pyplay.resume import checkpoint_files
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
@@ -200,7 +200,7 @@ def changes(*, path: str | None, as_json: bool, count: int | None, **wanted: Any
 @_subcommand("report", _RUN, shared_options.output("The file to write.", required=True), _DIFFS)
 def report(*, run: str, output: str, diffs: bool) -> None:
     """Write a report of a run as a self-contained HTML page."""
-    from pyplay.run.history.page import report_page  # noqa: PLC0415  # only this command needs it
+    from pyplay.history.page import report_page  # noqa: PLC0415  # only this command needs it
 
     details = _details(run, diffs=diffs)
     write_out(output, report_page(details), is_private=True)  # it holds output that the history keeps encrypted

@@ -20,8 +20,8 @@ def command(*, path: str, verbose: int, **params: Any) -> int:
     from pyplay.base.config.settings import load_settings  # noqa: PLC0415
     from pyplay.base.user_key import find_key  # noqa: PLC0415
     from pyplay.language.templating.secrets import SecretTexts  # noqa: PLC0415
-    from pyplay.plan.file.plan_file import read_document  # noqa: PLC0415
     from pyplay.run.console import Console  # noqa: PLC0415
+    from pyplay.state.plan.file.plan_file import read_document  # noqa: PLC0415
 
     document = read_document(path, find_key(os.environ), shows_private=params["diff"])
     settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # str paths

@@ -12,11 +12,11 @@ from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.cli.tools.ledger_options import WORKSPACE
+from pyplay.history import status_text
+from pyplay.history.row_states import PROBLEMS, STATES, Document
+from pyplay.history.status import StatusFilter
+from pyplay.history.text import terminal_width
 from pyplay.report.shown import one_line
-from pyplay.run.history import status_text
-from pyplay.run.history.row_states import PROBLEMS, STATES, Document
-from pyplay.run.history.status import StatusFilter
-from pyplay.run.history.text import terminal_width
 
 _OPTIONS = (
     o.option(
@@ -93,7 +93,7 @@ def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **par
 
 def _text(status: Document, form: str | None, *, is_coloured: bool) -> str:
     if form == "html":
-        from pyplay.run.history.page import fleet_page  # noqa: PLC0415  # only this format needs it
+        from pyplay.history.page import fleet_page  # noqa: PLC0415  # only this format needs it
 
         return fleet_page(status)
     if form == "json":

@@ -12,19 +12,19 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.cli import options as o
-from pyplay.plan.render.pictures import pictures
 from pyplay.report.shown import printable
 from pyplay.run.dependencies import analyses_of
 from pyplay.run.opening import open_quietly
 from pyplay.scheduler.graph.document import document_of
 from pyplay.scheduler.graph.formats import format_document
+from pyplay.state.plan.render.pictures import pictures
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.plan.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.state.plan.model.steps import Plan
 
 _OPTIONS_FIXED_BY_PLAN = (
     "inventory",

@@ -8,9 +8,9 @@ import click
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.cli.streams import should_colour
+from pyplay.history.queries import parse_time
 from pyplay.report.atomic_files import write_atomically
 from pyplay.report.colour import PALETTE, paint
-from pyplay.run.history.queries import parse_time
 
 
 def time_option(_context: click.Context, _option: click.Parameter, value: str | None) -> float | None:

@@ -16,7 +16,6 @@ import yaml
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.cli.tools.shared_options import versioned
-from pyplay.plan.render.plan_text import PlanText, pluralize
 from pyplay.playset.documents import (
     application_document,
     changes_document,
@@ -29,7 +28,8 @@ from pyplay.playset.errors import summary
 from pyplay.playset.preview import pending_work
 from pyplay.playset.sync.jobs import application_directory
 from pyplay.playset.text import Line, history_lines, reconcile_lines, status_lines
-from pyplay.recording.controller.opening import check_workspace
+from pyplay.state.plan.render.plan_text import PlanText, pluralize
+from pyplay.state.recording.controller.opening import check_workspace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -37,10 +37,10 @@ def show(
     """Write the document of a plan, or of a drift report."""
     import json  # noqa: PLC0415  # --help needs none of it
 
-    from pyplay.plan.render import drift_text, markdown, plan_text  # noqa: PLC0415
+    from pyplay.state.plan.render import drift_text, markdown, plan_text  # noqa: PLC0415
 
     if no_diff:
-        from pyplay.plan.render.document import without_diffs  # noqa: PLC0415
+        from pyplay.state.plan.render.document import without_diffs  # noqa: PLC0415
 
         document = without_diffs(document)
     output = console.output if output_format == "text" else console.verbatim_output

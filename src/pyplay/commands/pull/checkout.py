@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.lifecycle.modes import plain_mode
 from pyplay.run import adhoc
 from pyplay.run.opening import open_project
 from pyplay.run.request import RunRequest
+from pyplay.state.lifecycle.modes import plain_mode
 from pyplay.tasks.contract.events import Reporter
 
 if TYPE_CHECKING:

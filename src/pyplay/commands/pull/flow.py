@@ -19,8 +19,8 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.state import state_directory
 from pyplay.commands.pull.checkout import check_out
 from pyplay.commands.pull.own_work import check_remote_has_all
+from pyplay.history.findings import IDLE, UPDATE, Finding
 from pyplay.language.inventory.patterns import HostNames, split_pattern
-from pyplay.run.history.findings import IDLE, UPDATE, Finding
 from pyplay.run.history_recording.command import CommandRecording, record_findings
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
@@ -263,7 +263,7 @@ class Updates:
     def idle(self, playbooks: Sequence[str]) -> None:
         """Record that there is nothing new, so that the last success of `playbooks` does not go stale."""
         with suppress(OSError, AuthorError, ImportError), chdir(self.checkout):
-            from pyplay.run.history.queries import last_successes  # noqa: PLC0415  # Python can be built without SQLite
+            from pyplay.history.queries import last_successes  # noqa: PLC0415  # Python can be built without SQLite
 
             if findings := [each._replace(aspect=IDLE) for each in last_successes(str(self.checkout), playbooks)]:
                 opened = open_quietly(RunRequest(playbooks=playbooks), self.caller)

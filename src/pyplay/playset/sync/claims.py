@@ -7,10 +7,10 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Claim, Key
-from pyplay.plan.render.document import HIDDEN
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.sync.store import APPLICATION
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.state.plan.render.document import HIDDEN
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

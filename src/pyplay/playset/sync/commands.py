@@ -12,7 +12,6 @@ from typing import IO, TYPE_CHECKING, Any
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.templating.syntax import has_template
-from pyplay.plan.render.plan_text import PlanText
 from pyplay.playset.application import passed_parameters
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.errors import PlaysetError
@@ -23,6 +22,7 @@ from pyplay.playset.snapshots import Snapshots, file_in, staging_directory
 from pyplay.playset.sync.outcomes import plan_outcome, run_outcome
 from pyplay.playset.values import digest, encode, is_tagged, to_yaml
 from pyplay.report.output import Output
+from pyplay.state.plan.render.plan_text import PlanText
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

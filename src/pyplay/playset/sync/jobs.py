@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.ledger.projects import has_resources
-from pyplay.plan.render.removals_text import totals_text, write_removals
 from pyplay.playset.errors import summary
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Job, JobEnd, Member, Rollout
@@ -25,6 +24,7 @@ from pyplay.playset.sync.handover import Departures, after_handover, hand_over, 
 from pyplay.playset.sync.outcomes import drift_outcome, orphans_of
 from pyplay.report.output import Output
 from pyplay.report.shown import join_names
+from pyplay.state.plan.render.removals_text import totals_text, write_removals
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Mapping, Sequence

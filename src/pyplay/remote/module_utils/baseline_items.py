@@ -1,4 +1,4 @@
-"""An internal module that reports what a baseline has besides the state of files. See `inspection.scanning`.
+"""An internal module that reports what a baseline has besides the state of files. See `state.inspection.scanning`.
 
 The keys in `key_files` are always read. With `system`, so are the accounts, their keys, and the packages.
 

@@ -1,4 +1,4 @@
-"""An internal module that reports what may explain some changed files. See `inspection.unmanaged`.
+"""An internal module that reports what may explain some changed files. See `state.inspection.unmanaged`.
 
 The result's `report` is JSON with these keys:
 

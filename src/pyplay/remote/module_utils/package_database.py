@@ -113,7 +113,7 @@ class Dpkg:
             yield from _text(path).splitlines()
 
     def transactions(self) -> "list[dict[str, Any]]":
-        """Return each logged run of dpkg, oldest first. `inspection.unmanaged.PackageRun` describes the keys.
+        """Return each logged run of dpkg, oldest first. `state.inspection.unmanaged.PackageRun` describes the keys.
 
         The log has only whole seconds. The modification times of dpkg's own files narrow them down.
         """

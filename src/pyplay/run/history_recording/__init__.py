@@ -1,4 +1,4 @@
 """Tell the history what a command does. Start at `command`.
 
-This joins a run's project and console to `run.history`, which knows neither.
+This joins a run's project and console to `history`, which knows neither.
 """

@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
     from types import TracebackType
 
+    from pyplay.history.findings import Finding
+    from pyplay.history.recorder import HistoryRecorder, RunHead
     from pyplay.run.console import Console
-    from pyplay.run.history.findings import Finding
-    from pyplay.run.history.recorder import HistoryRecorder, RunHead
     from pyplay.run.history_recording.intentions import Intentions
     from pyplay.run.project import Project
 
@@ -177,8 +177,8 @@ class _WatchedRun:
 
     @cached_property
     def recorder(self) -> HistoryRecorder:
+        from pyplay.history.recorder import HistoryRecorder, OutputRetention  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415
-        from pyplay.run.history.recorder import HistoryRecorder, OutputRetention  # noqa: PLC0415  # not before the zygote is forked
 
         settings, choice = self._project.settings, self._console.choice
         # What a callback plugin prints is unknown.
@@ -198,8 +198,8 @@ class _WatchedRun:
         from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
 
         from pyplay.base.user import who_am_i  # noqa: PLC0415
-        from pyplay.run.history.origin import ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
-        from pyplay.run.history.recorder import RunHead  # noqa: PLC0415
+        from pyplay.history.origin import ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
+        from pyplay.history.recorder import RunHead  # noqa: PLC0415
         from pyplay.run.stack_names import playbook_name  # noqa: PLC0415
 
         request, defaults = self._project.request, RunRequest().options()
@@ -246,7 +246,7 @@ class _WatchedRun:
     def end(self, outcome: str, code: int | None, summary: str, error: BaseException | None) -> bool:
         """Complete the run's log, store it and share it. Return whether the log was written."""
         try:
-            from pyplay.run.history.database import store_journals  # noqa: PLC0415  # needed only now
+            from pyplay.history.database import store_journals  # noqa: PLC0415  # needed only now
         except ImportError as missing:  # Python can be built without SQLite
             self.recorder.discard()
             self._remark(f"The run was not recorded in the history: {missing}")
@@ -283,7 +283,7 @@ class _WatchedRun:
 
     def _has_begun(self) -> bool:
         """Whether the command has come to a host, other than to plan."""
-        from pyplay.run.history.attempts import INTENDED, WITHDRAWN  # noqa: PLC0415  # not before the zygote is forked
+        from pyplay.history.attempts import INTENDED, WITHDRAWN  # noqa: PLC0415  # not before the zygote is forked
 
         stages = {stage for hosts in self.recorder.attempts.stages.values() for stage in hosts.values()}
         return not stages <= {INTENDED, WITHDRAWN}
@@ -295,8 +295,8 @@ class _WatchedRun:
 
     def _last_findings(self, outcome: str, error: BaseException | None) -> Iterator[Finding]:
         """Yield what a real run says about the hosts that it has made no attempt on."""
+        from pyplay.history.findings import ERROR, NOT_REACHED, UNREAD, Finding  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.run import status_notes  # noqa: PLC0415
-        from pyplay.run.history.findings import ERROR, NOT_REACHED, UNREAD, Finding  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.run.stack_names import declared_moves  # noqa: PLC0415
 
         project, recorder, head = self._project, self.recorder, self.recorder.head
@@ -326,8 +326,8 @@ class _WatchedRun:
         if not (head.destination and self.recorder.attempts.stages) or head.is_plan:
             return
         with suppress(AuthorError, ImportError, OSError):
-            from pyplay.run.history.journal import journal_path, read_journal  # noqa: PLC0415  # only with a shared history
-            from pyplay.run.history.sharing import Sharing  # noqa: PLC0415
+            from pyplay.history.journal import journal_path, read_journal  # noqa: PLC0415  # only with a shared history
+            from pyplay.history.sharing import Sharing  # noqa: PLC0415
             from pyplay.run.timeouts import without_hanging  # noqa: PLC0415
 
             sharing = Sharing(self._state, self._project.settings)
@@ -335,7 +335,7 @@ class _WatchedRun:
                 without_hanging(self._project, sharing.url, lambda: sharing.announce(tables), _START_SECONDS)
 
     def _share(self) -> None:
-        from pyplay.run.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history
+        from pyplay.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history
         from pyplay.run.timeouts import without_hanging  # noqa: PLC0415
 
         def upload() -> None:

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
+from pyplay.history.recorder import Course
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.templating.syntax import is_template
-from pyplay.run.history.recorder import Course
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.render import Renderer, flattened, host_pattern
 

@@ -10,8 +10,8 @@ from pyplay.base.config.settings import SETTINGS, Settings
 from pyplay.base.config.settings_load import read_settings
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
+from pyplay.history.database import database_path
 from pyplay.language.inventory.model import Inventory
-from pyplay.run.history.database import database_path
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
 

@@ -3,7 +3,7 @@
 For example, a task changes `nginx.conf`, and the host fails before "Restart nginx". The next run finds the file
 correct and notifies nothing, so the restart would be lost.
 
-`run.history.pending_work` defines the record. The `tracker` observes a run of any command, and decides when a handler
+`history.pending_work` defines the record. The `tracker` observes a run of any command, and decides when a handler
 becomes pending and when it runs. It writes to the `store`, which combines the user's `files`, the ledger and the
 history. `regular_runs` has the rules of a run without a plan.
 """

@@ -18,14 +18,14 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.state import state_directory
-from pyplay.run.history.origin import playbook_identity
-from pyplay.run.history.pending_work import PendingWork, name_digest
+from pyplay.history.origin import playbook_identity
+from pyplay.history.pending_work import PendingWork, name_digest
 from pyplay.run.stack_names import declared_moves, playbook_name, renamed_playbooks
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from pyplay.run.history.rows import Playbook
+    from pyplay.history.rows import Playbook
     from pyplay.run.project import Project
 
 FORMAT = 2

@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.history.pending_work import PendingKind, PendingWork, handler_key, handler_work, name_key, task_key
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.report.shown import some_of
-from pyplay.run.history.pending_work import PendingKind, PendingWork, handler_key, handler_work, name_key, task_key
 from pyplay.run.pending_work.store import PendingStore
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.stack_names import playbook_name
@@ -23,8 +23,8 @@ from pyplay.scheduler.render import flattened
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
+    from pyplay.history.recorder import HistoryRecorder
     from pyplay.language.playbook.model import Task
-    from pyplay.run.history.recorder import HistoryRecorder
     from pyplay.run.pending_work.store import LedgerBackend
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch

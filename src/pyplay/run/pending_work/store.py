@@ -15,17 +15,17 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
+from pyplay.history.pending_work import PendingKind, PendingWork, handler_key, handler_work, notification_work
 from pyplay.language.playbook.walk import tasks_of
-from pyplay.run.history.pending_work import PendingKind, PendingWork, handler_key, handler_work, notification_work
 from pyplay.run.pending_work.files import PendingFiles
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
     from typing import Protocol
 
+    from pyplay.history.recorder import HistoryRecorder
+    from pyplay.history.rows import Playbook
     from pyplay.language.playbook.model import Task
-    from pyplay.run.history.recorder import HistoryRecorder
-    from pyplay.run.history.rows import Playbook
     from pyplay.run.project import Project
 
     class Backend(Protocol):
@@ -230,7 +230,7 @@ class _HistoryHandlers:
     def __init__(self, project: Project, playbook: Playbook) -> None:
         self._pending: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
         with suppress(ImportError, AuthorError):  # Python can be built without SQLite
-            from pyplay.run.history import database, findings, rows  # noqa: PLC0415
+            from pyplay.history import database, findings, rows  # noqa: PLC0415
 
             with database.reading(state_directory(os.environ)) as connection:
                 names = [host for (host,) in connection.execute(_HOSTS_IN_HISTORY, (f"{findings.HANDLER}*",))]

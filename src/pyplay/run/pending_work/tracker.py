@@ -14,10 +14,7 @@ from typing import TYPE_CHECKING, cast
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.shapes import is_map
-from pyplay.language.playbook.compile import compile_play
-from pyplay.language.playbook.model import Play, Task, TaskKind
-from pyplay.language.playbook.walk import tasks_of
-from pyplay.run.history.pending_work import (
+from pyplay.history.pending_work import (
     DIGEST_LENGTH,
     PendingKind,
     PendingWork,
@@ -26,6 +23,9 @@ from pyplay.run.history.pending_work import (
     name_digest,
     task_key,
 )
+from pyplay.language.playbook.compile import compile_play
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.selection import flushes_handlers
 from pyplay.scheduler.state import Phase

@@ -4,7 +4,7 @@ A value's class says whether it may be rendered as a template, is secret, or is 
 a secret could be printed, or a host's text be rendered. So a stored value is a tag for its class, and a list of
 *parts*: `date(2030, 1, 2)` has the parts `["2030-01-02"]`.
 
-Plans (`plan.model.codec`) and checkpoints (`run.resume.codec`) share this table. Each format has its own tags. The
+Plans (`state.plan.model.codec`) and checkpoints (`resume.codec`) share this table. Each format has its own tags. The
 parts are stored data in both, so they must not change.
 """
 

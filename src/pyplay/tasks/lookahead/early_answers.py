@@ -1,7 +1,7 @@
 """The answers to module calls that a plan or an apply has sent before their tasks were reached.
 
-An *early call* is a guess at a call that a later task will make (see `calls.read_ahead`). It runs in check mode. Its
-answer is used only if all of this holds:
+An *early call* is a guess at a call that a later task will make (see `state.calls.read_ahead`). It runs in check
+mode. Its answer is used only if all of this holds:
 
 - The task makes the same call, to the same Runner.
 - The answer says that there is nothing to change.

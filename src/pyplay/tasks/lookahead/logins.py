@@ -1,4 +1,4 @@
-"""Log in to a host before its batch of a plan begins. `planning.controller.predict.early_logins` chooses the hosts."""
+"""Log in to a host before its batch of a plan begins. `state.predict.controller.early_logins` chooses the hosts."""
 
 from __future__ import annotations
 

@@ -16,9 +16,9 @@ from pyplay.language.templating.scope import MapScope
 from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.unknowns.environment import PlanEnvironment
 from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown, UnknownUseError
-from pyplay.plan.model.conditions import truth_of
-from pyplay.plan.model.values import Pending, agrees, to_stored
 from pyplay.plugins.api.standard import standard_environment
+from pyplay.state.plan.model.conditions import truth_of
+from pyplay.state.plan.model.values import Pending, agrees, to_stored
 
 PLAN, RUN = (standard_environment(Settings(), kind=kind) for kind in (PlanEnvironment, TemplateEnvironment))
 U = Pending("it", AFTER_APPLY)

@@ -1,1 +1,0 @@
-"""The side of a plan or an apply that runs in the controller: it starts the run, and observes it."""

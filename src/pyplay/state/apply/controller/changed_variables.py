@@ -1,0 +1,200 @@
+"""Notice the variables that an apply changes outside its tasks' results: in their files, and in the inventory.
+
+A task may write `host_vars` or a file of `vars_files`, or create a machine that a refresh of the inventory then finds.
+The plan has used the old values. So the tasks that read those variables run unchecked (see `unplanned`).
+
+If such a file, or one of included tasks, has changed and no task is known to have written it, its hosts stop.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.yaml import load_file
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.places import search_path, subdirectory
+from pyplay.language.templating.lookups.search import find_file
+from pyplay.ledger.model import CONTROLLER
+from pyplay.scheduler.selection import refreshes_inventory
+from pyplay.state.plan.snapshot.replay import Replay, disputed_lines
+from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.tasks.contract.comparison import ComparisonRound
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.run.project import Project
+    from pyplay.scheduler.batch import Batch
+    from pyplay.state.apply.worker.unplanned import UnplannedTasks
+    from pyplay.state.plan.model.steps import Plan
+    from pyplay.tasks.contract.messages import Round, TaskResult
+
+
+class ChangedVariables:
+    """Tells `unplanned` of the changed variables of `project`, whenever `update` is called.
+
+    `awaited_sources` are the missing inventory sources that the playbook must generate before its last refresh.
+    """
+
+    def __init__(self, project: Project, plan: Plan, unplanned: UnplannedTasks, *, strict: bool) -> None:
+        self._plan = plan
+        self._is_strict = strict
+        self._project = project
+        self._unplanned = unplanned
+        self._batch: Batch | None = None
+        self._may_have_written = False  # whether a task has acted on the controller
+        self._is_due = False  # whether the files must be looked at again
+        self._before_refresh: dict[str, Any] | None = None
+        self._refreshes = 0
+        self.awaited_sources: Sequence[str] = ()
+        view = inputs.view()
+        self._replay = view if isinstance(view, Replay) and view.own_writes else None
+        self._loading: dict[str, list[Task]] = {}  # by host, the includes being loaded; none for the inventory
+        self._stops: dict[str, list[str]] = {}  # by host, why it stops at its next task
+        self._stopped: set[str] = set()  # their `always` tasks still run, with the plan's files
+
+    def batch_made(self, batch: Batch) -> None:
+        """Note the next `batch`, whose play may have other files."""
+        if self._batch is None or batch.play is not self._batch.play or batch.play.vars_files:
+            self._is_due = self._may_have_written
+        self._batch = batch
+
+    def task_acted(self, task: Task, result: TaskResult) -> None:
+        """Note that `task` may have changed something."""
+        action = traits_of(task.resolved_action)
+        if action.writes_here or any((step.scope or result.host) == CONTROLLER for step in steps_of(result)):
+            self._is_due = self._may_have_written = True
+
+    def refresh_began(self) -> None:
+        """Note that the inventory is about to be read again, after a task that may have changed it."""
+        self.update()
+        self._before_refresh = self._hosts()
+        self._refreshes += 1
+        self.loading_began(self._before_refresh)
+
+    def loading_began(self, hosts: Iterable[str], *includes: Task) -> None:
+        """Note that the controller is about to read the files of `includes`, or else the inventory, for `hosts`."""
+        if self._replay is None:
+            return
+        if not self._loading:
+            self._replay.changed.clear()
+        for host in hosts:
+            self._loading.setdefault(host, []).extend(includes)
+
+    def rounds(self, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Return `rounds`, in which the hosts that must stop do so instead of running their task."""
+        if not self._stops:
+            return rounds
+        split: list[Round] = []
+        for work in rounds:
+            if others := tuple(host for host in work.hosts if host not in self._stops):
+                split.append(replace(work, hosts=others))
+            for host in (host for host in work.hosts if host not in others):
+                split.append(ComparisonRound(work.task_id, (host,), work.position, found=tuple(self._stops.pop(host))))
+                self._stopped.add(host)
+        return split
+
+    def _stop(self, hosts: Iterable[str], lines: list[str]) -> None:
+        if lines:
+            self._stops.update((host, lines) for host in hosts if host not in self._stopped)
+
+    def update(self) -> None:
+        """Report what has changed since the last call."""
+        if self._before_refresh is not None:
+            before, self._before_refresh = self._before_refresh, None
+            now = self._hosts()
+            for host in now:
+                if now[host] != before.get(host, now[host]):
+                    self._unplanned.stop_checking(host)
+            if now != before:
+                self._unplanned.add_variables(now, ("groups", "hostvars"))
+            if self._refreshes >= sum(map(refreshes_inventory, self._project.loader.tasks.values())):
+                unread = (each for each in self.awaited_sources if not self._project.inventory.parsed.get(each))
+                self._stop(now, [f"the playbook has not generated the inventory source {each}" for each in unread])
+        if (replay := self._replay) is None:
+            return
+        if self._loading:
+            self._stop(self._loading, disputed_lines(replay.changed))
+            if not self._is_strict and replay.has_read_new_content():  # as after the upgrade of a role
+                for host, includes in self._loading.items():
+                    self._unplanned.allow(host, includes)
+            self._loading = {}
+        if self._is_due and self._batch is not None:
+            self._is_due = False
+            names: set[str] = set()
+            for path, owner in self._paths(self._batch):
+                if (planned := replay.planned_content(path)) is not None:
+                    names.update(self._names_in(path, planned), self._names_in(path, None))
+                elif path in replay.changed:
+                    self._stop(self._hosts_of(owner) if owner else self._batch.hosts, disputed_lines([path]))
+            for path, hosts in self._sources(self._batch):  # a host that stopped after its drain would stay drained
+                if replay.planned_content(path) is None and path in replay.changed:
+                    self._stop(hosts, disputed_lines([path]))
+            if names:
+                self._unplanned.add_variables({*self._project.inventory.hosts, *self._batch.hosts}, names)
+
+    def _hosts(self) -> dict[str, Any]:
+        """Return all that the inventory says about each host."""
+        inventory = self._project.inventory
+        return {
+            name: [dict(host.vars), *((group.name, dict(group.vars)) for group in inventory.groups_of(host))]
+            for name, host in inventory.hosts.items()
+        }
+
+    def _hosts_of(self, owner: str) -> Iterator[str]:
+        """Yield the hosts that get the variables of the file or directory `owner` in `host_vars` or `group_vars`."""
+        names = {owner, re.sub(r"\.(ya?ml|json)$", "", owner)}
+        inventory = self._project.inventory
+        for name, host in inventory.hosts.items():
+            if name in names or any(group.name in names for group in inventory.groups_of(host)):
+                yield name
+
+    def _paths(self, batch: Batch) -> Iterator[tuple[str, str]]:
+        """Yield each file of variables, with its name in `host_vars` or `group_vars`. That is "" for `vars_files`."""
+        if batch.vars_files is not None:
+            yield from ((inputs.abspath(path), "") for path in batch.vars_files.paths)
+        for basedir in {batch.play.basedir, *(files.basedir for files in self._project.inventory.vars_files)}:
+            for top in (Path(inputs.abspath(basedir), kind) for kind in ("group_vars", "host_vars")):
+                for directory, _, names in inputs.walk(str(top)):
+                    paths = (Path(directory, name) for name in names)
+                    yield from ((str(path), path.relative_to(top).parts[0]) for path in paths)
+
+    def _sources(self, batch: Batch) -> Iterator[tuple[str, list[str]]]:
+        """If the play of `batch` may drain hosts, yield each file that its planned tasks send, with their hosts."""
+        play = batch.play
+        if not (play.serial or play.post_tasks):
+            return
+        tasks = {task.address: task for task in self._project.loader.tasks.values() if task.play_id == play.id}
+        hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by task and source
+        for host in batch.hosts:
+            for step in self._plan.hosts[host].steps if host in self._plan.hosts else ():
+                args = step.arguments or {}
+                sends = "src" in traits_of(step.action).local_file and not read_boolean(args.get("remote_src"))
+                if sends and step.address in tasks and isinstance(source := args.get("src"), str):
+                    hosts[step.address, source].append(host)
+        for (address, source), of_source in hosts.items():
+            task = tasks[address]
+            with suppress(AuthorError):  # the task reports that in its turn
+                found = find_file(search_path(play, task), play.basedir, subdirectory(task), source)
+                if found and inputs.is_dir(found):
+                    for directory, _, names in inputs.walk(found):
+                        yield from ((str(Path(directory, name)), of_source) for name in names)
+                elif found:
+                    yield found, of_source
+
+    def _names_in(self, path: str, content: bytes | None) -> list[str]:
+        """Return the variables in `content`, or else in the file `path`. The run itself reports a broken file."""
+        with suppress(AuthorError):
+            value = load_file(path, vault=self._project.vault, data=content)
+            return [name for part in (value if is_list(value) else [value]) if is_map(part) for name in part]
+        return []

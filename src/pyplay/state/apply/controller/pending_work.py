@@ -1,0 +1,226 @@
+"""Keep the pending work of an apply up to date, so that a failure or a crash leaves it on record.
+
+Besides handlers, an apply that has a ledger tracks two kinds of work.
+
+`CUT_OFF`: a task that cannot be undone, such as a command, was sent to a host and has not answered.
+
+`LOAD`: one task has changed a resource, and a second one has yet to act on that, much as a handler would:
+
+    - template: {src: rules.j2, dest: /etc/nftables.conf}
+      register: rules
+    - command: nft -f /etc/nftables.conf  # this loads the change
+      when: rules is changed
+
+If the apply stops in between, the next one reports the first task as changed once more. A task counts as loading a
+change if its condition or loop reads the registered result, and it then does something that cannot be undone. The
+run's record lists the tasks whose changes were loaded. So an undo or a prune knows which of its changes need a load.
+
+`UNIT` work comes only from removals. An apply clears it once the service has stopped.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from itertools import chain
+from typing import TYPE_CHECKING
+
+from pyplay.base.source.read_log import VARIABLE
+from pyplay.history.pending_work import (
+    PendingKind,
+    PendingWork,
+    cut_off_work,
+    from_stored_form,
+    load_work,
+    notification_work,
+    task_key,
+)
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import TaskKind
+from pyplay.ledger.runs import amend
+from pyplay.run.pending_work.tracker import PendingTracker
+from pyplay.run.stack_names import playbook_name
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.recording.controller.pending_work import (
+    discard_ended_units,
+    loaded_tasks,
+    pending_store,
+    tasks_to_load,
+)
+from pyplay.state.recording.worker.attachments import reads_of, steps_of
+from pyplay.state.recording.worker.item_recorder import contacts_host
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.run.console import Console
+    from pyplay.run.pending_work.store import PendingStore
+    from pyplay.run.project import Project
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.state.apply.controller.apply_observer import ApplyObserver
+    from pyplay.state.recording.controller.recorded_runs import Recording
+    from pyplay.tasks.contract.executor import StoppedTask
+    from pyplay.tasks.contract.messages import Round, TaskResult
+
+
+class ApplyTracker(PendingTracker):
+    """Tracks the pending work of an apply. Without a `recording`, it keeps only handlers, as a regular run does."""
+
+    _store: PendingStore  # an apply always has one
+
+    def __init__(
+        self,
+        project: Project,
+        console: Console,
+        playbooks: Sequence[LoadedPlaybook],
+        observer: ApplyObserver,
+        recording: Recording | None,
+    ) -> None:
+        ledger, stack = (recording.ledger, recording.stack) if recording else (None, "")
+        super().__init__(observer, pending_store(project, console, ledger, stack), console.warn)
+        self._project = project
+        self._recording = recording
+        self._plan = plan = observer.plan
+        self._playbook_of = {play.id: path for path, plays in playbooks for play in plays}
+        self._unadopted = {host: from_stored_form(handlers) for host, handlers in plan.pending_handlers.items()}
+        for host, handlers in self._unadopted.items():
+            self.carry_over(host, handlers)
+
+        self._irreversible_on: defaultdict[str, set[str]] = defaultdict(set)  # hosts, by stable address
+        for host, planned in plan.hosts.items() if recording else ():
+            for address in {step.address for step in planned.steps if step.irreversible}:
+                self._irreversible_on[stable_address(address)].add(host)
+        self._planned_loads: defaultdict[tuple[str, str], list[PendingWork]] = defaultdict(list)  # by host and task
+        for host, pending in plan.pending_work.items():
+            for work in pending:
+                if work.kind is PendingKind.LOAD:
+                    self._planned_loads[host, work.task].append(work)
+        # The tasks whose changes another task loads, as with the `template` above: in any earlier run, and in this one.
+        # This run's list begins with those for which a load is still pending.
+        self._needed_load_before = loaded_tasks(recording.ledger, recording.stack) if recording else set[str]()
+        self._need_load = tasks_to_load(plan.pending_work)
+        # By host, variable and task key: the changes that the variable holds, as `rules` does those of the `template`.
+        self._changes: defaultdict[str, dict[str, dict[str, list[PendingWork]]]] = defaultdict(dict)
+
+    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
+        """Take responsibility for the earlier handlers of `hosts`, and tell the store which playbook is running."""
+        for host in hosts:
+            self._store.adopt(host, self._unadopted.pop(host, ()))
+        self.save()
+        self._store.playbook = playbook_name(self._project, self._playbook_of[play.id])
+        super().play_began(play, hosts)
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Count `task` as cut off until it answers, so that even a crash leaves that on record."""
+        if irreversible_on := self._irreversible_on.get(stable_address(task.address)):
+            for host in irreversible_on.intersection(host for each in rounds for host in each.hosts):
+                self._store.add(host, cut_off_work(task.address, self._name_of(task)))
+        return super().rounds(iterator, task, rounds)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Update the pending work of the host that has answered."""
+        if _hides_change(task, result):
+            for name in (name for step in steps_of(result) for name in step.notify):
+                self.add(result.host, notification_work(name, task.address))
+        super().result_received(iterator, task, result)
+        if not result.in_doubt:
+            self._answered(result.host, task, has_run=not (result.unreachable or result.skipped))
+        if self._recording is not None:
+            self._follow_changes(self._recording, task, result)
+
+    def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
+        """Save which tasks are cut off. After a signal, the process ends with the run."""
+        super().interrupted(stopped)
+        for each in stopped:
+            # `begun` counts the loop items that may have reached the host. It is None if the worker has not said.
+            if each.begun == 0 or each.state == "finished":
+                self._answered(each.host, self._project.loader.tasks[each.task_id], has_run=each.begun != 0)
+        self.end(finished=())
+
+    def end(self, finished: Collection[str], keeping_handlers: Collection[str] = ()) -> None:
+        """Clear the work that the `finished` hosts have done by running the whole playbook, and save the rest."""
+        if self._recording is not None:
+            complete = [host for host in finished if host not in self.passed_by]
+            for host in complete:
+                for work in self._store.other_work(host):
+                    if work.kind is not PendingKind.UNIT:
+                        self._store.discard(host, work)
+            discard_ended_units(self._project, self._recording.ledger, self._store, complete)
+            self._store.log_other_work(self._plan.hosts)
+        self.drop_handlers(host for host in finished if host not in keeping_handlers)
+        self.save()
+
+    def _name_of(self, task: Task) -> str:
+        return self._project.secrets.mask(str(task.label))
+
+    def _answered(self, host: str, task: Task, *, has_run: bool) -> None:
+        if host in self._irreversible_on.get(stable_address(task.address), ()):
+            work = cut_off_work(task.address, self._name_of(task))
+            if has_run:
+                self._store.discard(host, work)
+            else:  # if the task was cut off in an earlier run, only running it now makes up for that
+                self._store.withdraw(host, work)
+
+    def _follow_changes(self, recording: Recording, task: Task, result: TaskResult) -> None:
+        """Note which changes `task` has loaded, and which ones its variables hold."""
+        variables = self._changes[result.host]
+        read_changes: dict[str, list[PendingWork]] = {}
+        for read in reads_of(result).all if variables else ():
+            if read.kind == VARIABLE:
+                read_changes.update(variables.get(read.name, {}))
+        if read_changes and _may_load(task, result):
+            self._load(recording, result, read_changes)
+        # A `set_fact` passes on the changes that it has read.
+        for name in result.store.get("set_facts", {}).get(result.host, ()):
+            variables[name] = read_changes
+        if result.register:
+            variables[result.register] = self._changes_in(task, result)
+
+    def _changes_in(self, task: Task, result: TaskResult) -> dict[str, list[PendingWork]]:
+        """Return a possible load for each change in `result`, under the key of `task`.
+
+        If an earlier run has loaded the task's changes, these are pending at once.
+        """
+        if not result.changed or task.kind is TaskKind.HANDLER:
+            return {}
+        key = task_key(task.address)
+        changed = (step for step in steps_of(result) if any(resource.changes for resource in step.resources))
+        loads = [load_work(task.address, step.key, self._name_of(task)) for step in changed]
+        if key in self._needed_load_before:
+            for work in loads:
+                self._store.add(result.host, work)
+        loads += self._planned_loads.get((result.host, key), ())
+        return {key: loads} if loads else {}
+
+    def _load(self, recording: Recording, result: TaskResult, changes: dict[str, list[PendingWork]]) -> None:
+        """Record that the task of `result` acts on `changes`. Their load is done if it has succeeded."""
+        if not self._need_load.issuperset(changes):
+            self._need_load.update(changes)
+            amend(recording.ledger, recording.run, loaded=sorted(self._need_load))
+        has_failed = (result.failed or result.unreachable) and not result.ignored
+        for work in chain.from_iterable(changes.values()):
+            if has_failed or result.includes:  # the included tasks are still to come
+                self._store.add(result.host, work)
+            else:
+                self._store.discard(result.host, work)
+
+
+def _hides_change(task: Task, result: TaskResult) -> bool:
+    """Whether `task` has failed after a change that the next apply would not see, so that its handlers must be kept.
+
+    That is a network device's call which got no answer, or a change after which a lifecycle rule has failed.
+    """
+    if result.uncommitted is not None and result.in_doubt:
+        return True
+    has_failed = (result.failed or result.unreachable) and not result.ignored
+    return bool(task.lifecycle and result.notify and has_failed)
+
+
+def _may_load(task: Task, result: TaskResult) -> bool:
+    """Whether `task` has done something that cannot be undone, has tried to, or has passed that on to others."""
+    if result.skipped or task.kind is TaskKind.HANDLER:
+        return False
+    if not contacts_host(task):
+        return bool(result.includes or result.notify)
+    return any(step.irreversible or step.may_write or step.verdict is Verdict.FAILURE for step in steps_of(result))

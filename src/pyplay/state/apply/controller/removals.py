@@ -1,0 +1,220 @@
+"""The removals of an apply: first the resources that it has replaced, and then the orphans.
+
+Removals come last, and only after tasks that have succeeded, so that a failed apply leaves the old resources in place.
+If only the last handlers have failed, a prune goes ahead and runs them again (see `progress`). A rolling play
+prunes some orphans in each host's own batch, while it is drained. `removal.rolling_prune` has chosen them.
+If anything is not as planned, they are left to the prune after all plays.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.sections import Section
+from pyplay.ledger.documents import update
+from pyplay.ledger.model import Transaction
+from pyplay.ledger.runs import amend
+from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.state.apply.controller.apply_observer import ApplyObserver, ReplacementProgress
+from pyplay.state.apply.controller.progress import ApplyFeature, ApplyProgress
+from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.removal.api import (
+    FAILED,
+    Remover,
+    TaskOutcome,
+    name_suspects,
+    prune,
+    prune_batch,
+    remove_old_resources,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.ledger.model import Key
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.state.apply.controller.progress import ApplyProgress
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.state.plan.model.steps import Plan
+    from pyplay.state.recording.controller.recorded_runs import Recording
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class Removals(ApplyFeature):
+    """Makes the removals of the plan."""
+
+    def observing(self, observer: Observer) -> Observer:
+        """Let rolling plays prune in their batches."""
+        self._pruner = self._new_remover()
+        return BatchPrune(observer, self.apply, self._pruner, self.recording)
+
+    def end(self) -> None:
+        """Remove the replaced resources, and then the remaining orphans."""
+        apply, replacer = self.apply, self._new_remover()
+        if any(apply.plan.replacements):
+            apply.code = _remove_old_resources(replacer, apply.observer, self.recording, code=apply.code)
+        apply.code = prune(self._pruner, apply.playbooks, self.recording, apply.plan.orphans, _outcome_of_tasks(apply))
+        apply.removed = [*replacer.done, *self._pruner.done]
+        apply.edits = [*replacer.edits, *self._pruner.edits]
+        apply.scans = [replacer.baselines, self._pruner.baselines]
+
+    def _new_remover(self) -> Remover:
+        return Remover(self.apply.project, self.apply.console, self.recording.ledger, self.apply.guard)
+
+
+def hosts_with_removals(plan: Plan) -> set[str]:
+    """Return the hosts that `plan` may still change after all tasks."""
+    return _pruned_hosts(plan) | _replaced_later(plan)
+
+
+def _pruned_hosts(plan: Plan) -> set[str]:
+    return {removal.claim.host for removal in plan.orphans.removals if plan.orphans.prunes and removal.changes}
+
+
+def _replaced_later(plan: Plan) -> set[str]:
+    return {host for host, _, each in plan.replacements if each.removals and not each.removes_first}
+
+
+def hosts_to_retry(apply: ApplyProgress) -> Collection[str]:
+    """Return the hosts whose failed handlers run again after the prune. There are none if anything else has failed."""
+    failed = apply.unfinished
+    # Every unfinished host must have run all its tasks, and have failed only in the handlers after them.
+    if apply.code != FAILED or not failed <= apply.failures.after_all_tasks:
+        return ()
+    if not failed <= _pruned_hosts(apply.plan):  # a failed host has nothing to prune, so no orphan is the cause
+        return ()
+    if _replaced_later(apply.plan):  # `create_before_destroy` asks for an apply without any failure
+        return ()
+    # A failed host has also missed a planned change of a task, or cannot be expected to answer any more.
+    for host in failed:
+        if apply.observer.has_missed_changes(host, of_handlers=False) or not apply.guard.may_read(host):
+            return ()
+    return failed
+
+
+def _outcome_of_tasks(apply: ApplyProgress) -> TaskOutcome:
+    others = (host for host in apply.plan.hosts if host not in apply.retried)
+    return TaskOutcome(
+        code=apply.code,
+        failed=apply.failures.hosts,
+        incomplete=[host for host in others if apply.plan.orphans.has_work and apply.observer.has_missed_changes(host)],
+        failed_handlers={host: dict(apply.pending.of(host)) for host in apply.retried},
+        on_handlers_succeeded=apply.handlers_succeeded,
+        answers=apply.observer.answers,
+    )
+
+
+def _remove_old_resources(remover: Remover, observer: ApplyObserver, recording: Recording, *, code: int) -> int:
+    """Remove the old resources of `create_before_destroy` tasks, and return the final exit code.
+
+    `code` is the exit code of the apply's tasks. If any task failed on a host, that host keeps its old resources. This
+    holds even if the failure was rescued, because the rescue may have switched back to the old resources.
+    """
+    run = recording.run
+    replacing = observer.replacing or ReplacementProgress()
+    _taint_missed(remover.ledger, observer.plan, replacing)
+    due_removals: list[Removal] = []
+    kept_removals: list[Removal] = []
+    kept_hosts: set[str] = set()
+    for host, _, replacement in observer.plan.replacements:
+        if replacement.removals and not replacement.removes_first:
+            if observer.keeps_old_resources(host, code):
+                kept_hosts.add(host)
+                kept_removals += replacement.removals
+            else:
+                due_removals += replacement.removals
+    if kept_hosts:
+        hosts = ", ".join(sorted(kept_hosts))
+        remover.print_line(f"The old resources on {hosts} are not removed until an apply finishes without failures.")
+        name_suspects(remover, kept_removals, replacing.failed_hosts, run)
+    removed = (removal for each in replacing.started.values() if each.removes_first for removal in each.removals)
+    if any(removal.changes and removal.loss for removal in (*removed, *due_removals)):
+        amend(remover.ledger, run, replaced=True)  # an undo would remove the new resources, and lack the old ones
+    if not due_removals:
+        return code
+    remove_old_resources(remover, recording, due_removals)
+    remover.print_line(f"Old resources: {remover.totals}.")
+    return remover.code
+
+
+def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:
+    """Mark resources as tainted if they were due for replacement, but their host stopped before reaching the task.
+
+    Their `replace_triggered_by` trigger has fired and will not fire again. The next apply replaces a tainted resource
+    even without a trigger.
+    """
+    missed: set[Key] = set()
+    for host, step, replacement in plan.replacements:
+        has_started = (host, stable_address(step.address), step.item) in replacing.started
+        if not has_started and replacing.history.has_fired(host, replacement.watches):
+            triggered = replacement.reapplied or replacement.resources
+            due = (resource for resource in step.managed if resource.id in triggered)
+            missed.update(key_of(host, step, resource) for resource in due)
+    for scope in {key.scope for key in missed}:
+        update(ledger, partial(_taint_batch, ledger, scope, missed))
+
+
+def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Transaction:
+    entries = ledger.entries(scope)
+    return Transaction(put=[replace(entry, tainted=True) for key, entry in entries.items() if key in keys])
+
+
+class BatchPrune(ForwardingObserver):
+    """Makes the removals that have a `rolling_play`, just before that play flushes the handlers of its `tasks`."""
+
+    def __init__(self, observer: Observer, progress: ApplyProgress, remover: Remover, recording: Recording) -> None:
+        super().__init__(observer)
+        self._progress = progress
+        self._remover = remover
+        self._recording = recording
+        self._removals: defaultdict[tuple[str, str], list[Removal]] = defaultdict(list)  # by play and host
+        for removal in progress.plan.orphans.removals:
+            if removal.rolling_play:
+                self._removals[removal.rolling_play, removal.claim.host].append(removal)
+
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
+    ) -> None:
+        """Prune `hosts` if they have run the `tasks` of their play, and nothing has failed."""
+        batch = self._progress.batch
+        # Under the strategy `free`, other hosts may be in the middle of a task.
+        if self._removals and batch and task is batch.play.flush_points[1] and set(hosts).issuperset(batch.live):
+            has_trouble = self._remover.code or self._progress.observer.contradicted or batch.context.failed_hosts.hosts
+            ready = () if has_trouble else (host for host in hosts if self._has_applied_all(batch, host))
+            if removals := [removal for host in ready for removal in self._removals[batch.play.address, host]]:
+                self._prune(batch, removals)
+        super().meta_reached(iterator, task, hosts, handlers)
+
+    def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+        """Continue a rollout after a handler that needs what was pruned. The play's own checks decide on the host."""
+        batch = self._progress.batch
+        return (
+            batch is not None
+            and batch.rollout.is_rolling
+            and self._progress.pending.fails_at_removed(iterator, task, result)
+        )
+
+    def _has_applied_all(self, batch: Batch, host: str) -> bool:
+        """Whether `host` has orphans here, has had no failure, and has made all planned changes up to its handlers."""
+        if (batch.play.address, host) not in self._removals or host in self._progress.failures.hosts:
+            return False
+        post_tasks = Section(batch.play.post_tasks)
+        missed = (step for step in self._progress.observer.not_applied(host) if step.verdict is Verdict.CHANGE)
+        return all(step.keywords.handler or step.address in post_tasks for step in missed)
+
+    def _prune(self, batch: Batch, planned: Sequence[Removal]) -> None:
+        def expect(removals: Sequence[Removal]) -> None:
+            for host, _play, name in (handler for removal in removals for handler in removal.notifications.handlers):
+                self._progress.observer.expect_handlers(host, batch.handlers.find(name))
+            self._progress.observer.note_removals()
+
+        prune_batch(self._remover, self._recording, batch, planned, pending=self._progress.pending, before=expect)

@@ -1,0 +1,171 @@
+"""An apply stores its revision, so that a rollback can return to it. A rollback also makes its reverts."""
+
+from __future__ import annotations
+
+import shlex
+from typing import TYPE_CHECKING, cast
+
+from pyplay.history.findings import ROLLBACK, Finding
+from pyplay.ledger.revisions import add_contents, has_revision, save_revision
+from pyplay.ledger.runs import amend
+from pyplay.run.stack_names import playbook_name
+from pyplay.scheduler.bystanders import WithoutHosts
+from pyplay.state.apply.controller.progress import ApplyFeature, Supplied
+from pyplay.state.apply.controller.removals import BatchPrune, Removals
+from pyplay.state.plan.model.steps import HostStatus
+from pyplay.state.recording.controller.releases import rollback_command
+from pyplay.state.recording.controller.revisions import expire_revisions
+from pyplay.state.removal.api import EARLY, LATE, Remover, Reverts, Slot, run_in_order
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.tasks.contract.messages import Round, TaskResult
+
+# ruff: noqa: D102  # `ApplyFeature` and `Observer` document the hooks
+
+_SELECTION = ("tags", "skip_tags", "target", "start_at_task")
+
+
+class Revisions(ApplyFeature):
+    """Records which revision the apply has, and which hosts have completed it."""
+
+    def begin(self) -> None:
+        apply, ledger, source = self.apply, self.recording.ledger, self.apply.source
+        request, basis = apply.project.request, apply.plan.ledger
+        fields = {
+            "selection": {name: getattr(request, name) for name in _SELECTION if getattr(request, name)} or None,
+            "incomplete": sorted(apply.working),
+        }
+        if isinstance(source, Reverts):
+            target = source.share.target
+            fields["takes_back"] = [run.name for run in source.subject.taken_runs]
+            fields |= {"revision": target.revision, "commit": target.commit, "rolls_back_to": target.name}
+            amend(ledger, self.recording.run, **fields)
+        elif source is not None:
+            name = self._name_of(source)
+            commit = basis.checkout.commit if basis and basis.checkout else ""
+            amend(ledger, self.recording.run, revision=name, commit=commit or None, **fields)
+            if not has_revision(ledger, name):
+                save_revision(ledger, name, *source.revision.packed())
+                expire_revisions(ledger, self.recording.stack, apply.project.settings.undo_runs)
+
+    def _name_of(self, source: Supplied) -> str:
+        return self.recording.ledger.codec.digest([self.recording.stack, source.identity], secret=True)
+
+    def tasks_ended(self) -> None:
+        apply, recorder = self.apply, self.recording.recorder
+        has_changed = recorder.changed or recorder.has_observed_files
+        if not (isinstance(apply.source, Supplied) and (has_changed or apply.observer.changed_tasks())):
+            return
+        run, workspace = self.recording.run, apply.project.request.workspace
+        if command := rollback_command(self.recording.ledger, self.recording.stack, run, workspace):
+            apply.way_back = f"To return to the previous revision: {command}"
+        elif has_changed:
+            options = f" --workspace {shlex.quote(workspace)}" if workspace else ""
+            apply.way_back = f"To revert its changes: pyplay undo {run}{options}"
+
+    def end(self) -> None:
+        apply, hosts = self.apply, self.apply.plan.hosts
+        if apply.source is None:
+            return
+        incomplete, returned = apply.working.difference(apply.succeeded), None
+        if isinstance(apply.source, Reverts):
+            incomplete |= apply.unreverted
+            share, affected = apply.source.share, apply.source.holding.roles.affected
+            returned = sorted(share.unaffected | affected.difference(incomplete, apply.plan.unreached))
+            self._tell_status(share.target)
+        else:  # the revision was stored before the tasks ran, or by an apply to other hosts
+            add_contents(self.recording.ledger, self._name_of(apply.source), apply.source.read_contents())
+        # A host that was down all along says nothing about the revision.
+        unreachable = {host for host in incomplete & hosts.keys() if hosts[host].status is HostStatus.UNREACHABLE}
+        succeeded = bool(apply.succeeded or apply.plan.skipped_hosts) and incomplete == unreachable
+        failures = dict.fromkeys(sorted(incomplete & apply.failures.hosts), "failed")
+        failures |= dict.fromkeys(sorted(unreachable), "unreachable")
+        amend(
+            self.recording.ledger,
+            self.recording.run,
+            incomplete=sorted(incomplete) or None,
+            failures=failures or None,
+            succeeded=succeeded,
+            returned=returned,
+            has_remainder=(isinstance(apply.source, Reverts) and bool(apply.source.remaining)) or None,
+        )
+
+    def _tell_status(self, target: RunRecord) -> None:
+        project, history = self.apply.project, self.apply.history
+        if history is None:
+            return
+        for path in project.request.playbooks:
+            for host in self.apply.working.intersection(self.recording.recorder.seen):
+                finding = Finding(
+                    *playbook_name(project, path), host, str(project.identities.of(host)), ROLLBACK, "", 0
+                )
+                history.add_finding(finding._replace(result=target.name))
+
+
+class RollbackRemovals(Removals):
+    """Makes the reverts of a rollback, in place of a prune, and then compares the hosts with their goals."""
+
+    @property
+    def _reverts(self) -> Reverts:
+        return cast("Reverts", self.apply.source)
+
+    def begin(self) -> None:
+        run_in_order(self.apply.project)
+        self.recording.recorder.ledger_view.holding = self._reverts.holding
+
+    def observing(self, observer: Observer) -> Observer:
+        apply = self.apply
+        self._pruner = Remover(
+            apply.project, apply.console, self.recording.ledger, apply.guard, self._reverts.entry_after
+        )
+        self._pruner.is_rollback = True
+        batches = _BatchReverts(observer, apply, self._pruner, self.recording)
+        return WithoutHosts(batches, self._reverts.holding.roles.omitted)
+
+    def end(self) -> None:
+        super().end()
+        apply = self.apply
+        apply.unreverted = self._pruner.hosts_that_missed(apply.plan.orphans.removals)
+        if apply.code != INTERRUPTED and not apply.guard.locked_out:
+            for line in self._reverts.verify(self._pruner, self.recording.run):
+                self._pruner.print_line(line)
+
+
+class _BatchReverts(BatchPrune):
+    """Makes each revert of a batch in its slot. Their handlers run with those of the revision's tasks."""
+
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
+    ) -> None:
+        self._observer.meta_reached(iterator, task, hosts, handlers)
+        batch = self._progress.batch
+        if batch and task in batch.play.flush_points:
+            latest = (EARLY, LATE - 1, LATE)[batch.play.flush_points.index(task)]
+            self._revert(batch, hosts, lambda slot: slot.position <= latest)
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        if batch := self._progress.batch:  # the task may be sent to its hosts in turns, but none has it yet
+            self._revert(batch, list(batch.live), lambda slot: slot.task == task.address)
+        return self._observer.rounds(iterator, task, rounds)
+
+    def _revert(self, batch: Batch, hosts: Sequence[str], is_due: Callable[[Slot], bool]) -> None:
+        slots = cast("Reverts", self._progress.source).slots
+        due: list[Removal] = []
+        for host in hosts:
+            waiting = self._removals[batch.play.address, host]
+            due += (each for each in waiting if is_due(slots[each.key]))
+            waiting[:] = [each for each in waiting if not is_due(slots[each.key])]
+        if due:
+            self._prune(batch, due)
+
+    def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+        return self._progress.pending.fails_at_removed(iterator, task, result)

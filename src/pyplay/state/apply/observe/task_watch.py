@@ -1,0 +1,365 @@
+"""Watch the files that one task changes on one host, and add them to its result. This runs in a worker.
+
+The result's `files` are for the output and the history, and its attachments for the ledger and the summary. Nothing
+here alters the task's status, its registered result or its notifications.
+
+`remote.file_watch` describes a host's report on the files that changed during a call.
+
+A `script` runs outside the Runner, so one call begins its watch and one ends it.
+A script must run as it would without the watch, also on a host that has no Python. So no error here fails its task.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+from contextlib import asynccontextmanager, nullcontext, suppress
+from functools import partial
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, cast
+
+from pyplay.base.blocking import refuse_ahead
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import PyplayError
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import TaskKind
+from pyplay.ledger.claims import Report
+from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, Observation
+from pyplay.ledger.resources.entries import BadResourceError, resources_of
+from pyplay.ledger.resources.kept import without_text
+from pyplay.remote.module_utils.no_log import MASK
+from pyplay.remote.module_utils.secret_names import names_secret
+from pyplay.state.apply.observe.overlaps import Overlaps, may_meet_other_hosts
+from pyplay.state.apply.observe.private_names import name_mask, without_hidden
+from pyplay.state.calls.examine import Terms, examine
+from pyplay.state.calls.protocol import observing_call
+from pyplay.state.calls.secrecy import holds_secret
+from pyplay.state.plan.render.access_lines import controls_access
+from pyplay.state.recording.worker.attachments import Attachments, LedgerNotes
+from pyplay.state.recording.worker.claim_metadata import naming_fields
+from pyplay.state.recording.worker.claiming import Claimant, machine_behind
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
+from pyplay.tasks.contract.messages import FileChange
+from pyplay.tasks.file_watch import FileWatch
+from pyplay.tasks.hand_over import LINUX
+
+if TYPE_CHECKING:
+    from collections.abc import AsyncGenerator, Iterable, Iterator, Sequence
+
+    from pyplay.base.source.shapes import Result
+    from pyplay.ledger.resources.model import Attributes, Resource
+    from pyplay.state.recording.worker.item_recorder import ItemRecorder
+    from pyplay.state.recording.worker.ledger_view import LedgerView
+    from pyplay.tasks.contract.messages import TaskResult
+    from pyplay.tasks.parts import ItemParts, RunAction
+    from pyplay.tasks.remote import TaskRemote
+
+
+_MAX_DIFF_SIZE = 1 << 17  # if `max_diff_size` is larger or unlimited
+_MAX_FILES = 40_000  # all entries of two scans
+_DATABASES = (Observation.PACKAGE_DATABASE, Observation.ACCOUNT_DATABASE)
+_LIMITS = {
+    "entries": "the watched directories have more than 20,000 entries or 40 levels, so changed files are missed",
+    "bytes": "the watched files are too large, so some changes have no diff and cannot be restored",
+    "report": "a task changed too many files to list them",
+}
+_INVALID = "the host's report of changed files is invalid, so the files are not listed"
+_END_SECONDS = 15  # the script may have rebooted the host, or changed its network
+
+
+class _Seen(NamedTuple):
+    """The `files` that changed during one attempt of the item of `recorder`.
+
+    Attributes:
+        only_file: The file that is the whole effect of the item's module, if its description says so.
+        has_own_diff: Whether the module has returned a diff, so that its files need no second one.
+    """
+
+    recorder: ItemRecorder
+    claimant: Claimant
+    files: Sequence[ChangedFile]
+    only_file: str
+    has_own_diff: bool
+
+
+class TaskWatch:
+    """The watch of one task on one host. With `is_parallel`, the items of its loop run at the same time."""
+
+    def __init__(self, overlaps: Overlaps, *, reports_files: bool) -> None:
+        self._overlaps = overlaps
+        self._reports_files = reports_files
+        self.is_parallel = False
+        self._seen: list[_Seen] = []
+        self._unattributed: dict[tuple[str, str], None] = {}  # by host and path
+        self._limits: dict[tuple[str, str], None] = {}  # by host and text
+        self._database: Observation | None = None
+        self._uses_secret = False
+
+    def around(self, recorder: ItemRecorder, parts: ItemParts) -> ItemParts:
+        """Return `parts` with the watch for the item of `recorder` added."""
+        directories = recorder.item.context.settings.watched_directories
+        if not directories:
+            return parts
+        action = traits_of(recorder.item.task.resolved_action)
+        is_watched = self._reports_files and (action.is_third_party or action.runs_command)
+        watch = FileWatch({"directories": list(map(str, directories))}) if is_watched else None
+        return replace(parts, around_action=(*parts.around_action, partial(self._act, recorder, watch)), watch=watch)
+
+    async def _act(
+        self, recorder: ItemRecorder, watch: FileWatch | None, proceed: RunAction, call: ActionCall
+    ) -> Result:
+        """Run the action, and note what it overlaps with and which files change."""
+        item = recorder.item
+        action = traits_of(call.task.resolved_action)
+        if watch is not None:
+            limit = min(call.settings.max_diff_size or _MAX_DIFF_SIZE, _MAX_DIFF_SIZE)
+            watch.request.update(diff=call.diff, diff_size=limit)
+        is_script = action.name == "script" and not (call.check_mode or item.core)
+        may_write = action.may_manage or action.runs_command
+        failure: ActionFailed | None = None  # an action plugin may fail after its modules have changed files
+        with self._overlaps.running(item) if may_write else nullcontext() as running:
+            async with watching_script(recorder, watch) if watch and is_script else nullcontext():
+                try:
+                    answer = await proceed(call)
+                except ActionFailed as error:
+                    answer, failure = error.result, error
+        if "ansible_job_id" in answer:
+            background = cast("TaskRemote", call.remote).request.background
+            self._overlaps.note_job(item.target, answer, background.seconds if background else None)
+        if watch is not None and watch.reports:
+            has_overlapped = self.is_parallel or (running is not None and running.has_overlapped)
+            await self._note(recorder, watch, call, answer, has_overlapped=has_overlapped)
+        if failure is not None:
+            raise failure
+        return answer
+
+    async def _note(
+        self, recorder: ItemRecorder, watch: FileWatch, call: ActionCall, answer: Result, *, has_overlapped: bool
+    ) -> None:
+        item = recorder.item
+        answers: list[Answer] = list(map(answer_of, watch.reports))
+        watch.reports.clear()
+        self._limits |= {(item.target, each.limit): None for each in answers if each.limit}
+        self._database = self._database or next((each.database for each in answers if each.database), None)
+        files = [file for each in answers for file in each.files]
+        if not files:
+            return
+        remote = cast("TaskRemote", call.remote)
+        claimant = Claimant(item)
+        claimant.take_route(*await remote.route())
+        only_file = ""
+        secret_options = [name for name in call.args if names_secret(str(name))]
+        if traits_of(call.task.resolved_action).is_third_party and recorder.calls:
+            module = recorder.calls[-1].module
+            declaration = remote.declaration(module)
+            only_file = declaration.only_file(call.args) if declaration else ""
+            secret_options += remote.build(module).secret_options
+        secrets = item.base.environment.secrets
+        inputs = [call.args, *watch.inputs]
+        self._uses_secret |= (
+            any(call.args.get(name) not in (None, "", True, False) for name in secret_options)
+            or secrets.occur_in(inputs)
+            or holds_secret(inputs, secrets)
+        )
+        directories = watch.request["directories"]
+        if item.outcome.private:
+            written = [item.task.args, item.task.environment]
+            mask = name_mask(written, [call.args, remote.environment], directories, secrets)
+            files = [file._replace(shown_path=mask(file.shown_path)) for file in files]
+        if recorder.ledger_view is not None:  # a name stays secret, whichever task changes the file later
+            hidden = recorder.ledger_view.hidden_paths(claimant.machine)
+            hidden.update(file.resource.id.identity for file in files if MASK in file.shown_path)
+            files = [file._replace(shown_path=without_hidden(file.shown_path, hidden, directories)) for file in files]
+        if has_overlapped or may_meet_other_hosts(item, claimant.machine):
+            others = (file for file in files if file.resource.id.identity != only_file)
+            self._unattributed |= {(item.target, file.shown_path): None for file in others}
+            files = [file for file in files if file.resource.id.identity == only_file]
+        self._seen.append(_Seen(recorder, claimant, files, only_file, has_own_diff=bool(answer.get("diff"))))
+
+    def added_to(self, result: TaskResult, ledger_view: LedgerView | None) -> TaskResult:
+        """Return the task's `result` with what has been seen."""
+        attachments: Attachments = result.attachments or Attachments()
+        if ledger_view is not None and attachments.notes:  # a later command may change a file that the task manages
+            for key in (each.key for each in attachments.notes.reports if IDENTITY in each.resource.secret):
+                ledger_view.hidden_paths(key.scope).add(key.id.file)
+        if not (self._seen or self._limits):
+            return result
+        is_secret = self._uses_secret or result.private
+        attachments = attachments._replace(unattributed=tuple(self._unattributed), watch_limits=tuple(self._limits))
+        if ledger_view is not None:
+            reports = [
+                report for seen in self._seen for report in self._reports(seen, ledger_view, is_secret=is_secret)
+            ]
+            notes = attachments.notes or LedgerNotes((), ())
+            machines = (*notes.machines, *ledger_view.machines.take_identities((), reports))
+            attachments = attachments._replace(notes=notes._replace(observed=tuple(reports), machines=machines))
+        return replace(result, files=tuple(_shown(self._seen, is_secret=is_secret)), attachments=attachments)
+
+    def _reports(self, seen: _Seen, ledger_view: LedgerView, *, is_secret: bool) -> Iterator[Report]:
+        """Yield the reports of the files in `seen`, except for those that the item has reported as its resources."""
+        item, claimant = seen.recorder.item, seen.claimant
+        task, machine, key = item.task, claimant.machine, claimant.key()
+        secrets = item.base.environment.secrets
+        claim = Claim(
+            stack=ledger_view.stack,
+            host=str.__str__(item.host),
+            address=task.address,
+            item=key,
+            name=str.__str__(task.label),
+            action=str.__str__(task.resolved_action),
+            module=str.__str__(task.resolved_action),
+            machine=machine,
+            binding=ledger_view.machines.binding_of(machine) or ledger_view.planned_binding(machine),
+            route=claimant.route,
+            handler=task.kind is TaskKind.HANDLER,
+            **naming_fields(item, key, claimant.route),
+        )
+        managed = {path for resource in seen.recorder.resources if resource.changes for path in resource.writes}
+        shows_diff = not is_secret and task.diff in (None, True)
+        for resource, shown_path, is_public_text, _texts in seen.files:
+            path = resource.id.identity
+            if path in managed:
+                continue
+            is_whole_effect = path == seen.only_file
+            observation = Observation.WHOLE_EFFECT if is_whole_effect else self._database or Observation.OTHER_EFFECTS
+            secret = ["content", *((SECRET_TEXT, "target") if is_secret else ())]
+            is_rule = is_whole_effect and controls_access(resource.id)  # as the module `sudoers` writes it
+            secret += [PLAIN_TEXT] if (is_public_text or is_rule) and shows_diff else []
+            secret += [IDENTITY] if shown_path != path or holds_secret(path, secrets) else []
+            # No undo restores the files of a task that has changed a database, so their content is not saved.
+            kept = resource.kept if is_whole_effect or not self._database else dict[str, object]()
+            if item.outcome.private:
+                kept = without_text(kept)
+            marked = replace(resource, secret=tuple(sorted(secret)), kept=kept)
+            yield Report(key=Key(machine, "path", path), claim=claim, resource=marked, observation=observation)
+
+
+def _shown(all_seen: Iterable[_Seen], *, is_secret: bool) -> Iterator[FileChange]:
+    """Yield one change for each file, from its state before the task's first item to that after its last."""
+    by_file: dict[tuple[str, str], list[ChangedFile]] = {}
+    for seen in all_seen:
+        for file in seen.files:
+            shown = file._replace(texts=None) if is_secret or seen.has_own_diff else file
+            by_file.setdefault((str.__str__(seen.recorder.item.target), file.resource.id.identity), []).append(shown)
+    for (host, _), changes in sorted(by_file.items()):
+        first, last = changes[0], changes[-1]
+        path = next((file.shown_path for file in changes if MASK in file.shown_path), first.shown_path)
+        before, after = first.resource.before, last.resource.after
+        if before == after and not any(map(_has_unread_content, (first.resource, last.resource))):
+            continue
+        diff = None
+        if first.texts and last.texts and first.texts[0] != last.texts[1]:
+            diff = {"before": first.texts[0], "after": last.texts[1], "before_header": path, "after_header": path}
+        change: Literal["created", "changed", "deleted"] = "changed"
+        if before is None or after is None:
+            change = "deleted" if after is None else "created"
+        detail = "" if is_secret else _detail(before, after)
+        yield FileChange(host=host, path=path, change=change, detail=detail, diff=diff, is_secret=is_secret)
+
+
+def _has_unread_content(resource: Resource) -> bool:
+    return resource.before == resource.after and resource.kept.get("content") is False
+
+
+def _detail(before: Attributes | None, after: Attributes | None) -> str:
+    """Return a text such as `-> ../sites-available/shop.conf` or `(mode 0644 -> 0600)`."""
+    if after is not None and "target" in after:
+        return f"-> {after['target']}"
+    if before is None or after is None:
+        return "(directory)" if (before or after or {}).get("type") == "directory" else ""
+    names = [name for name in ("type", "owner", "group", "mode") if before.get(name) != after.get(name)]
+    changes = [f"{name} {before[name]} -> {after[name]}" for name in names if name in before and name in after]
+    return f"({', '.join(changes)})" if changes else ""
+
+
+class ChangedFile(NamedTuple):
+    """A resource of the kind `path`, and whether a diff may show it. If one was asked for, `texts` are its sides."""
+
+    resource: Resource
+    shown_path: str
+    is_public_text: bool
+    texts: tuple[str, str] | None
+
+
+class Answer(NamedTuple):
+    """The report on one call. `database` is one that the call has changed. `limit` says why it is incomplete."""
+
+    files: tuple[ChangedFile, ...] = ()
+    database: Observation | None = None
+    limit: str = ""
+
+
+def answer_of(data: bytes) -> Answer:
+    """Return the report in `data`. An invalid one has only a `limit`, since it must not fail the task."""
+    try:
+        report: Any = json.loads(data)
+        if not (is_map(report) and is_list(report.get("resources")) and is_list(report.get("databases"))):
+            return Answer(limit=_INVALID)
+        files = tuple(map(_changed_file, report["resources"][:_MAX_FILES]))
+    except ValueError, RecursionError, BadResourceError:
+        return Answer(limit=_INVALID)
+    database = next((each for each in _DATABASES if each in report["databases"]), None)
+    return Answer(files, database, _LIMITS.get(str(report.get("limit")), ""))
+
+
+def _changed_file(fields: Any) -> ChangedFile:
+    if not is_map(fields):
+        raise BadResourceError("a changed file must be a mapping")
+    [resource] = resources_of([{key: fields.get(key) for key in ("kind", "id", "change", "before", "after", "kept")}])
+    path = resource.id.identity
+    if resource.id.kind != "path" or not path.startswith("/") or not resource.changes:
+        raise BadResourceError("a changed file must have an absolute path and a change")
+    match fields.get("texts"):
+        case [str(before), str(after)]:
+            return ChangedFile(resource, path, is_public_text=True, texts=(before, after))
+        case _:
+            return ChangedFile(resource, path, is_public_text=fields.get("is_public_text") is True, texts=None)
+
+
+@asynccontextmanager
+async def watching_script(recorder: ItemRecorder, watch: FileWatch) -> AsyncGenerator[None]:
+    """Add to `watch` the report on the block, if the host has a Runner for it. Raises HostUnreachable."""
+    refuse_ahead()
+    item, key = recorder.item, os.urandom(8).hex()
+
+    def remote_for(step: str) -> TaskRemote:
+        own_watch = FileWatch({**watch.request, step: key}, watch.reports)
+        request = replace(recorder.probe_request(), check_mode=False, watch=own_watch)
+        return cast("TaskRemote", item.context.remote(replace(request, lost=item.loop_state.lost.get(item.target))))
+
+    has_begun = False
+    remote = remote_for("begins")
+    if remote.request.lost is None:
+        await remote.reach()
+        with suppress(PyplayError):
+            has_begun = await _has_runner(remote) and await _begin(recorder, remote)
+    yield
+    if has_begun:
+        with suppress(PyplayError, TimeoutError):
+            async with asyncio.timeout(_END_SECONDS):
+                await examine(remote_for("ends"), *observing_call(()), Terms())
+
+
+async def _has_runner(remote: TaskRemote) -> bool:
+    """Whether the script's user has a Runner, or gets one without any effect on later tasks. Raises PyplayError."""
+    destination = await remote.resolve()
+    connections = remote.access.connections
+    if destination.connection.plugin is not None or destination.start.has_own_login:  # no Runner outlasts a call
+        return False
+    if connections.is_open(destination):
+        return True
+    # A process of another user would keep a later script from deleting that user.
+    if destination.become is not None and destination.become.user != "root":
+        return False
+    runner = await connections.runner(destination, remote.request.owner)
+    return runner.interpreter.system == LINUX  # elsewhere, a module call hands the host over to ansible-core
+
+
+async def _begin(recorder: ItemRecorder, remote: TaskRemote) -> bool:
+    finding = await examine(remote, *observing_call(()), Terms(identify=True))
+    if finding.machine and recorder.ledger_view is not None:
+        connection, _ = await remote.route()
+        machine = machine_behind(connection, recorder.item.target)
+        recorder.ledger_view.machines.note(machine, finding.machine, connection, recorder.item)
+    return not finding.result.get("failed")

@@ -1,0 +1,288 @@
+"""Track, during an apply, the tasks that the plan could not predict, and that therefore run unchecked.
+
+These are:
+
+- the tasks of an include whose file name the plan did not know (the include's step has `open_ended` set);
+- a task whose template a command has rewritten, or whose lookup has another result (see `plan.snapshot.observations`);
+- a task that reads a variable whose file or inventory the apply has changed (see `changed_variables`);
+- a task that differs from the plan because of what the playbook itself has done (see `task_checks`);
+- a task that runs again, because its block is retried;
+- a task that uses a variable which a failure has kept from being set, such as the clean-up in a `rescue`.
+
+They are exempt from the comparison with the plan. So are the handlers that they or a prune notify, and the tasks that
+read the variables they set. All other tasks on the host are still checked, and so are all commands to a network device
+(see `device_commands`).
+
+`UnplannedTasks` tracks those tasks and variables in the controller, and sends them to the worker in an
+`UncheckedRound`. There, `PlanExemption` decides about one task.
+"""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from contextvars import ContextVar
+from functools import partial
+from itertools import chain, dropwhile
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.walk import tasks_of
+from pyplay.language.templating.read_hook import Call, read_plainly
+from pyplay.language.variables.read_watch import watched
+from pyplay.scheduler.state import Frame, HostState, Phase
+from pyplay.state.apply.worker.local_writes import logged_lookup
+from pyplay.state.plan.snapshot.observations import current_result, tells_time, was_rewritten
+from pyplay.state.plan.snapshot.replay import disputed_lines
+from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Generator, Iterator, Mapping, Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.scope import Scope
+    from pyplay.language.templating.templar import Templar
+    from pyplay.state.plan.model.steps import Plan
+    from pyplay.tasks.contract.messages import Round, TaskResult
+
+_WATCHING: ContextVar[PlanExemption | None] = ContextVar("exemption", default=None)
+_IN_HOSTVARS = "hostvars."
+
+
+class UnplannedTasks:
+    """Tracks the hosts for which `plan` has a step with `open_ended`, or on which a task has run unchecked."""
+
+    def __init__(self, plan: Plan) -> None:
+        # By host, how the addresses of the unchecked tasks begin. An included task's address extends its include's.
+        self._prefixes: dict[str, set[str]] = {}
+        for name, host in plan.hosts.items():
+            prefixes = {_prefix(step.address) for step in host.steps if step.open_ended}
+            if prefixes:
+                self._prefixes[name] = prefixes
+        # By host, the variables that unchecked tasks have set.
+        self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
+        self._in_hostvars = frozenset[str]()  # those of all hosts, prefixed with `_IN_HOSTVARS`
+        self._hosts = tuple(plan.hosts)
+        self._attempted: set[tuple[str, str]] = set()  # by host and address, the tasks that a retried block has run
+
+    def add_variables(self, hosts: Collection[str], names: Collection[str]) -> None:
+        """Let the tasks of `hosts` that read one of the variables `names` run unchecked."""
+        for host in hosts:
+            self._prefixes.setdefault(host, set())
+            self._variables[host] = self._variables.get(host, frozenset[str]()).union(names)
+
+    def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Split `rounds`, so that each host with unchecked tasks gets its own `UncheckedRound`."""
+        # `attempt` is set for the tasks of a retried block. Adding no variables still makes the hosts tracked.
+        if task.attempt is not None and task.attempt.is_repeated:
+            self.add_variables([host for work in rounds for host in work.hosts], ())
+        if not self._prefixes:
+            return rounds
+        return [split for work in rounds for split in self._split(task, work)]
+
+    def _split(self, task: Task, work: Round) -> Iterator[Round]:
+        others = tuple(host for host in work.hosts if host not in self._prefixes)
+        if others:
+            if self._in_hostvars:
+                yield UncheckedRound(task.id, others, work.position, unplanned=False, variables=self._in_hostvars)
+            else:
+                yield replace(work, hosts=others)
+        for host in work.hosts:
+            if host in self._prefixes:
+                variables = self._in_hostvars.union(self._variables.get(host, ()))
+                yield UncheckedRound(task.id, (host,), work.position, self._is_unplanned(task, host), variables)
+
+    def _is_unplanned(self, task: Task, host: str) -> bool:
+        if task.attempt is not None and task.attempt.is_repeated and (host, task.address) in self._attempted:
+            return True
+        prefixes = tuple(self._prefixes.get(host, ()))
+        return _prefix(task.address).startswith(prefixes)
+
+    def result_received(self, task: Task, result: TaskResult) -> None:
+        """If `task` ran unchecked, record the variables that it set and the tasks that it included."""
+        if task.attempt is not None:
+            self._attempted.add((result.host, task.address))
+        if not _ran_unchecked(result):
+            return
+        names = set(_variables_of(task, result))
+        if result.skipped and not self._is_unplanned(task, result.host):
+            names.update(_variables_of_skipped(task))
+        self._in_hostvars |= {_IN_HOSTVARS + name for name in names}
+        if names:  # a template can also reach any of these variables through `vars` and `hostvars`
+            names |= {"vars", "hostvars"}
+        may_affect_other_hosts = task.run_once or task.delegate_facts
+        affected_hosts = {result.host, *self._hosts} if may_affect_other_hosts else {result.host}
+        self.add_variables(affected_hosts, names)
+        if result.includes:
+            for host in affected_hosts:
+                self._prefixes[host].add(_prefix(task.address))
+
+    def block_failed(self, host: str, task: Task, state: HostState) -> None:
+        """Note that `task` has failed in a block, although the plan went on there.
+
+        The plan assumed that `task` and the rest of its block set their variables. So a task that reads one of those
+        runs unchecked. If their names are not known, as with an include, all of `rescue` and `always` does.
+        """
+        cut_off = [task]
+        handling: list[Task] = []  # the tasks of the `rescue` and `always` sections
+        # Go outwards through the blocks until one rescues the failure, or no further one has either section.
+        frames = list(dropwhile(lambda frame: not frame.block.guarded, _frames_at(task, state)))
+        for frame in reversed(frames):
+            cut_off += tasks_of(frame.items[frame.place :])
+            handling += tasks_of((*frame.block.rescue, *frame.block.always))
+            if frame.phase is Phase.TASKS and frame.block.rescue:
+                break
+        names = set[str]()
+        for each in cut_off:
+            names.update(_registered_by(each), _variables_of_skipped(each))
+        if handling and names:
+            self.add_variables([host], names - {ANY_VARIABLE})
+            if ANY_VARIABLE in names:
+                self._prefixes[host].update(_prefix(each.address) for each in handling)
+
+    def stop_checking(self, host: str) -> None:
+        """Let all the remaining tasks of `host` run unchecked."""
+        self.add_variables([host], [ANY_VARIABLE])
+
+    def may_deviate(self, task: Task, host: str) -> bool:
+        """Whether `task` is not part of the plan, or may read a variable that such a task has set."""
+        return bool(self._variables.get(host)) or self._is_unplanned(task, host)
+
+    def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
+        """Let the handlers of an unchecked task run, whether or not the plan has them."""
+        if _ran_unchecked(result):
+            self.allow(result.host, handlers)
+
+    def allow(self, host: str, tasks: Sequence[Task]) -> None:
+        """Let `tasks`, and those that they include, run unchecked on `host`."""
+        self._prefixes.setdefault(host, set()).update(_prefix(task.address) for task in tasks)
+
+
+def _prefix(address: str) -> str:
+    """Return the prefix shared by the addresses of a task and of everything that it includes."""
+    return stable_address(Address(address).prefix)
+
+
+def _ran_unchecked(result: TaskResult) -> bool:
+    return any(step.open_ended for step in steps_of(result))
+
+
+def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
+    """Yield the variables that `result` sets."""
+    yield from filter(None, (result.register, *(result.register_vars or ())))
+    for layer, variables_by_host in result.store.items():
+        for name in chain.from_iterable(variables_by_host.values()):
+            if name.startswith("discovered_"):  # such as the interpreter, which any module call may report
+                continue
+            yield name
+            if layer == "facts":  # the other ways to read a fact
+                yield from (f"ansible_{name}", "ansible_facts")
+    exposes_role_variables = result.includes and read_boolean(task.args.get("public", False)) is not False
+    if exposes_role_variables or result.add_hosts or result.add_groups:
+        yield ANY_VARIABLE
+
+
+def _frames_at(task: Task, state: HostState) -> tuple[Frame, ...]:
+    """Return a frame for each block around `task`. Under the graph strategy, `state` may be at an earlier task."""
+    for depth, frame in reversed([*enumerate(state.frames)]):
+        if inner := _frames_in(frame.block, task):
+            return (*state.frames[:depth], *inner)
+    return state.frames
+
+
+def _frames_in(block: Block, task: Task) -> tuple[Frame, ...]:
+    for phase in Phase.TASKS, Phase.RESCUE, Phase.ALWAYS:
+        for place, item in enumerate(Frame(block, phase).items, 1):
+            inner = _frames_in(item, task) if isinstance(item, Block) else ()
+            if inner or item is task:
+                return (Frame(block, phase, place), *inner)
+    return ()
+
+
+def _registered_by(task: Task) -> Collection[str]:
+    if is_map(task.register):
+        return task.register
+    return [task.register] if task.register else []
+
+
+def _variables_of_skipped(task: Task) -> Iterator[str]:
+    """Yield the variables that `task` could have set. The apply skipped it, but the plan may have run it."""
+    traits = traits_of(task.resolved_action)
+    if traits.is_set_fact:
+        yield from task.args
+    elif traits.is_include_or_meta or traits.is_include_vars:
+        yield ANY_VARIABLE
+
+
+def read_in_apply(
+    call: Call, compute: Callable[[], Any], baselines: Mapping[str, str], *, strict: bool, task_log: str
+) -> Any:
+    """Return the result of a lookup, filter or test, and tell the current task if the plan has had another."""
+    if task_log and call.effects.acts and call.effects.may_read_files:  # as `password` and `pipe`, it may write one
+        compute = partial(logged_lookup, task_log, call, compute)
+    if strict and tells_time(call.question):  # no later time has been reviewed
+        return read_plainly(call, compute)
+    result, is_new = current_result(call, compute, baselines)
+    if is_new and (exemption := _WATCHING.get()) is not None:
+        exemption.new_result = f"the {call.kind} '{short_name(call.name)}' returns another result than in the plan"
+    return result
+
+
+class PlanExemption:
+    """Decides whether one task is exempt from the plan's checks.
+
+    If `unplanned` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
+    reads one of `variables`, or a source that the apply has rewritten.
+
+    `new_result` says so if a lookup has given the task another result than the plan. That matters only if the task
+    then does something else (see `task_checks`).
+    """
+
+    def __init__(self, variables: Collection[str] = (), *, unplanned: bool = False) -> None:
+        self._variables = variables
+        self._own_scope: Scope | None = None  # a read in any other scope is taken to go through `hostvars`
+        self.new_result = ""
+        self._unchecked_paths: set[str] = set()  # those that were read since `disputes` was called
+        self._disputes: list[str] = []
+        self.granted = unplanned or ANY_VARIABLE in variables
+
+    def watching(self, base: Templar) -> Templar:
+        """Return a templar like `base` that grants the exemption when one of the variables is read."""
+        if self.granted or not self._variables:
+            return base
+        self._own_scope = base.scope
+        return watched(base, self._note_read)
+
+    @contextmanager
+    def watching_sources(self, *, strict: bool, writes_here: bool, may_lack_files: bool) -> Generator[None]:
+        """Notice if the block finds other files or results than the plan has assumed."""
+        before = _WATCHING.get()
+        _WATCHING.set(self)
+        listener = partial(self._note_path, may_grant=writes_here and not strict)
+        try:
+            with inputs.watching_paths(listener if writes_here or may_lack_files else None):
+                yield
+        finally:
+            _WATCHING.set(before)
+
+    def _note_path(self, path: str, *, may_grant: bool) -> None:
+        self._unchecked_paths.add(path)
+        self.granted = self.granted or (may_grant and was_rewritten(path))
+
+    def disputes(self) -> list[str]:
+        """Return the lines that stop the host, if the task has read a file that is disputed (see `Replay`)."""
+        paths, self._unchecked_paths = self._unchecked_paths, set()
+        if paths and not self._disputes:
+            self._disputes = disputed_lines(paths)
+        return self._disputes
+
+    def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
+        is_other_scope = scope is not self._own_scope
+        self.granted |= name in self._variables or (is_other_scope and _IN_HOSTVARS + name in self._variables)

@@ -1,0 +1,99 @@
+"""Decide which changes `drift --accept` accepts."""
+
+from __future__ import annotations
+
+from dataclasses import field
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.ledger.baselines import source_of
+from pyplay.state.inspection.findings import subject_of
+from pyplay.state.inspection.watch_settings import matcher
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from pyplay.ledger.host_records import CommandPath
+    from pyplay.state.inspection.causes import Upgrade
+    from pyplay.state.inspection.findings import Compared, Finding
+    from pyplay.state.inspection.run_times import Visit
+
+
+@dataclass(slots=True)
+class Accepted:
+    """What is accepted on one machine, and the other findings and upgrades.
+
+    Attributes:
+        names: The accepted findings, and the accepted parts of upgrades.
+        changes: All files and items that the baseline takes over. They include side effects.
+    """
+
+    resources: list[Compared] = field(default_factory=list["Compared"])
+    command_paths: list[CommandPath] = field(default_factory=list["CommandPath"])
+    names: list[str] = field(default_factory=list[str])
+    changes: set[str] = field(default_factory=set[str])
+    other_findings: list[Finding] = field(default_factory=list["Finding"])
+    other_upgrades: list[Upgrade] = field(default_factory=list["Upgrade"])
+
+
+class Acceptance:
+    """Accepts the changes that match `patterns`. If there are none, it accepts all, and with None, nothing.
+
+    Attributes:
+        unmatched: The patterns that have matched nothing so far.
+    """
+
+    def __init__(self, patterns: Sequence[str] | None) -> None:
+        self.is_requested = patterns is not None
+        self.takes_all = self.is_requested and not patterns
+        self.unmatched = dict.fromkeys(patterns or ())
+        self._matchers = {pattern: matcher([pattern]) for pattern in self.unmatched if pattern}
+
+    def _takes(self, names: Iterable[str], run: Visit | None = None) -> bool:
+        """Whether a change with one of `names`, which `run` has made, is accepted."""
+        names = [*names, *([run.id] if run else ())]
+        matching = [each for each, matches in self._matchers.items() if each in names or any(map(matches, names))]
+        for pattern in matching:
+            self.unmatched.pop(pattern, None)
+        return self.takes_all or bool(matching)
+
+    def select(
+        self,
+        drifted: Iterable[Compared],
+        findings: Iterable[Finding],
+        upgrades: Iterable[Upgrade],
+        commands: Mapping[CommandPath, object],
+    ) -> Accepted:
+        """Return what is accepted of the changes of one machine."""
+        accepted = Accepted()
+        for resource in drifted:
+            key = resource.entry.key
+            names = key.id.file, resource.entry.label, f"{key.kind}:{key.identity}", subject_of(resource.entry)
+            if self._takes(names, resource.run):
+                accepted.resources.append(resource)
+                accepted.changes.update(change.name for change in resource.side_effects)
+        for command, is_done in commands.items():
+            if is_done is False and self._takes([command.path]):
+                accepted.command_paths.append(command)
+        for finding in findings:
+            if self._takes([finding.name, source_of(finding.name)], finding.run):
+                accepted.names.append(finding.name)
+                accepted.changes.update(change.name for change in (*finding.changes, *finding.side_effects))
+            else:
+                accepted.other_findings.append(finding)
+        for upgrade in upgrades:
+            self._select_in_upgrade(upgrade, accepted)
+        return accepted
+
+    def _select_in_upgrade(self, upgrade: Upgrade, accepted: Accepted) -> None:
+        """Add the parts of `upgrade` that match. With its last package, all of it is accepted."""
+        changes = (*upgrade.packages, *upgrade.side_effects)
+        names = {change.name for change in changes if self._takes([change.name])}
+        accepted.names += sorted(names)
+        packages = [change for change in upgrade.packages if change.name not in names]
+        if upgrade.packages and not packages:
+            names = {change.name for change in changes}
+        accepted.changes |= names
+        side_effects = [change for change in upgrade.side_effects if change.name not in names]
+        if packages or side_effects:
+            accepted.other_upgrades.append(replace(upgrade, packages=packages, side_effects=side_effects))

@@ -1,0 +1,240 @@
+"""Let the baselines of machines follow a run, or accept all their differences. See `ledger.baselines`.
+
+A run scans a machine before it first changes it, and again at its end. Only what differs between those scans is the
+run's own work. In between, the baseline's header has an `OpenRun`. If the last scan never comes, as after an interrupt,
+change times tell the run's work from later edits.
+"""
+
+from __future__ import annotations
+
+import time
+from collections import defaultdict
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import PyplayError
+from pyplay.ledger.baselines import (
+    KINDS,
+    Header,
+    OpenRun,
+    baseline_of,
+    crontab_paths,
+    header_of,
+    managed_fields,
+    storing,
+)
+from pyplay.ledger.documents import BASELINE, MACHINE, OBSERVED, update
+from pyplay.ledger.machines import is_proven
+from pyplay.ledger.model import CONTROLLER, Key, Transaction
+from pyplay.ledger.observed_files import ObservedFiles
+from pyplay.ledger.prefetch import in_groups, prefetched
+from pyplay.ledger.selection import Selection
+from pyplay.state.inspection.run_times import RunTimes
+from pyplay.state.inspection.scanning import Scan, Scanner, becomes_root, scanning_route
+from pyplay.state.inspection.watch_settings import unwatchable_paths, watches_system
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.ledger.baselines import Manifest
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.inspection.scanning import Contents
+
+    Routes = Mapping[str, Sequence[JsonObject]]  # by machine
+
+
+def headers_of(ledger: Ledger, machines: Iterable[str]) -> dict[str, Header | None]:
+    """Return the header of the baseline of each of `machines` that has ever answered."""
+    names = list(machines)
+    view = prefetched(ledger, Selection(documents={(kind, name) for kind in (MACHINE, BASELINE) for name in names}))
+    return {name: header_of(view, name) for name in names if view.document(MACHINE, name).body}
+
+
+class BaselineUpdate:
+    """Collects the scans of one run.
+
+    Attributes:
+        earlier: By machine, the scans from before the run's changes. A later one is root's.
+        crontabs: By machine, the users whose crontabs the run has changed. A user can write one, but not scan it.
+        key_files: By machine, the files in which tasks manage authorized keys. They are watched wherever they are.
+        unpacked: By machine, the files that the run has written from an archive or a checkout.
+    """
+
+    def __init__(self, settings: Settings, ledger: Ledger) -> None:
+        self._settings = settings
+        self._ledger = ledger
+        self._headers: dict[str, Header | None] = {}
+        self.earlier: defaultdict[str, list[Scan]] = defaultdict(list)
+        self.crontabs: defaultdict[str, set[str]] = defaultdict(set)
+        self.key_files: defaultdict[str, set[str]] = defaultdict(set)
+        self.unpacked: defaultdict[str, set[str]] = defaultdict(set)
+
+    def _watched(self, machine: str, header: Header | None) -> set[str]:
+        """Return what the next `Header.watched` of `machine` has."""
+        directories = self._settings.watched_directories
+        watched = {*directories, *(f"key:{path}" for path in self.key_files.get(machine, ()))}
+        return watched.union(["user:"] if watches_system(directories) else (), header.watched if header else ())
+
+    def _is_complete(self, machine: str, header: Header | None, route: JsonObject) -> bool:
+        """Whether the baseline has all that a scan on `route` would cover."""
+        if header is None or self._watched(machine, header) != set(header.watched):
+            return False
+        return header.is_root or not becomes_root(route)
+
+    def load(self, machines: Iterable[str]) -> None:
+        """Read together what the ledger has about `machines`, unless that has been done."""
+        if self._settings.watched_directories and (names := set(machines) - self._headers.keys()):
+            self._headers |= dict.fromkeys(names) | headers_of(self._ledger, names)
+
+    def first_scanners(self, routes: Routes) -> dict[str, Scanner]:
+        """Return the scans to make before calls on `routes` change their machines. An empty route is an unknown one."""
+        self.load(routes)
+        scanners: dict[str, Scanner] = {}
+        for machine, own_routes in routes.items():
+            header = self._headers.get(machine)
+            route = header and scanning_route(route or header.route for route in own_routes)
+            if route and all(becomes_root(route) > becomes_root(scan.route) for scan in self.earlier.get(machine, ())):
+                scanners[machine] = Scanner.of(self._settings, route, self._watched(machine, header))
+        return scanners
+
+    def add(self, machine: str, answer: object) -> None:
+        """Keep the answer of one of the `first_scanners`, unless it has failed."""
+        self.add_all({machine: answer})
+
+    def add_all(self, answers: Mapping[str, object]) -> None:
+        """Keep the `answers` of the `first_scanners` that have not failed, and record their `OpenRun`."""
+        scans = {machine: answer for machine, answer in answers.items() if isinstance(answer, Scan)}
+        for machine, scan in scans.items():
+            self.earlier[machine].append(scan)
+        # Without that record, `drift` only lists more after an interrupt.
+        with suppress(PyplayError), RunTimes(self._settings) as history:
+            for group in in_groups(scans):
+                update(self._ledger, partial(self._opening, {name: scans[name] for name in group}, history))
+
+    def _opening(self, scans: Mapping[str, Scan], history: RunTimes) -> Transaction:
+        """Return the transaction that opens a run on the machines. The work of the last open run is accepted."""
+        view, transaction = self._view(scans, KINDS), Transaction()
+        for machine, scan in scans.items():
+            header, baseline = header_of(view, machine), baseline_of(view, machine)
+            if header is None or baseline is None or not is_proven(view.document(MACHINE, machine).body, scan.identity):
+                continue
+            contents = scan.contents(view.codec)
+            now, following = contents.manifest, None
+            differing = {path for path, _ in baseline.differences(now)}
+            if differing and header.open_run is not None:
+                last_run = history.with_end(header.open_run, None if machine == CONTROLLER else [machine])
+                own = {path for path in differing if last_run.has_changed(path, contents.time_of(path))}
+                following = baseline.with_some_of(now, own)
+                differing -= own
+            run = OpenRun(scan.began, scan.skew, now.roots, now.closed, sorted(differing))
+            transaction.put.extend(storing(view, machine, header._replace(open_run=run), following))
+        return transaction
+
+    def last_scanners(self, routes: Routes, passing: Collection[str]) -> dict[str, Scanner]:
+        """Return the scans to make after a run has used `routes`. The `passing` machines get no first baseline."""
+        machines = {*routes, *self.earlier} if self._settings.watched_directories else ()
+        scanners: dict[str, Scanner] = {}
+        for machine, header in headers_of(self._ledger, machines).items():
+            route = scanning_route([*(scan.route for scan in self.earlier.get(machine, ())), *routes.get(machine, ())])
+            if route is None or (header is None and machine in passing):
+                continue
+            if machine in self.earlier or not self._is_complete(machine, header, route):
+                scanners[machine] = Scanner.of(self._settings, route, self._watched(machine, header))
+        return scanners
+
+    def record(self, scans: Mapping[str, Scan], *, accepts_all: bool = False) -> Iterator[tuple[str, str]]:
+        """Store the baselines that follow from the last `scans`, and yield each machine with a phrase to show.
+
+        Raises AuthorError.
+        """
+        headers = headers_of(self._ledger, scans)
+        changed = [name for name in headers if not self._is_unchanged(headers[name], name, scans[name])]
+        for group in in_groups(self.earlier.keys() - changed):
+            update(self._ledger, partial(self._closing, group, scans))
+        for group in in_groups(changed):
+            contents = {machine: scans[machine].contents(self._ledger.codec) for machine in group}
+            update(self._ledger, partial(self._transaction, scans, contents, accepts_all=accepts_all))
+            for machine, each in contents.items():
+                phrases = (*each.problems, *unwatchable_paths(self._settings, each.manifest, each.missing))
+                yield from ((machine, phrase) for phrase in phrases)
+
+    def accept(self, machine: str, scan: Scan, names: Collection[str]) -> None:
+        """Accept the state that the files and items `names` have in `scan`. Raises AuthorError."""
+        now = scan.contents(self._ledger.codec).manifest
+
+        def transaction() -> Transaction:
+            view = self._view([machine], KINDS)
+            header, baseline = header_of(view, machine), baseline_of(view, machine)
+            if header is None or baseline is None:
+                return Transaction()
+            return Transaction(put=[*storing(view, machine, header, baseline.with_some_of(now, names))])
+
+        update(self._ledger, transaction)
+
+    def _view(self, machines: Iterable[str], kinds: Sequence[str]) -> Ledger:
+        return prefetched(self._ledger, Selection(documents={(kind, name) for name in machines for kind in kinds}))
+
+    def _is_unchanged(self, header: Header | None, machine: str, scan: Scan) -> bool:
+        if machine in self.crontabs or not self._is_complete(machine, header, scan.route):
+            return False
+        return {each.reports for each in self.earlier.get(machine, ())} == {scan.reports}
+
+    def _closing(self, machines: Sequence[str], unchanged: Collection[str]) -> Transaction:
+        """Return the transaction that drops the open run of the `unchanged` machines, and ends that of the others."""
+        view, transaction = self._view(machines, (MACHINE, BASELINE)), Transaction()
+        for machine in machines:
+            header = header_of(view, machine)
+            run = header and header.open_run
+            if header and run and any(scan.began == run.began for scan in self.earlier[machine]):
+                ended = None if machine in unchanged else run._replace(ended=time.time() + run.skew)
+                transaction.put.extend(storing(view, machine, header._replace(open_run=ended), None))
+        return transaction
+
+    def _transaction(
+        self, scans: Mapping[str, Scan], contents: Mapping[str, Contents], *, accepts_all: bool
+    ) -> Transaction:
+        view, transaction = self._view(contents, (*KINDS, OBSERVED)), Transaction()
+        for machine, now in contents.items():
+            scan, old, baseline = scans[machine], header_of(view, machine), baseline_of(view, machine)
+            watched = sorted(self._watched(machine, old).difference(now.too_large))
+            header = Header(watched, scan.route, now.is_root, scan.identity["binding"], scan.identity["id"])
+            if old is not None and old.is_root and not now.is_root:
+                header = old._replace(watched=watched, open_run=None)
+            if baseline is None:
+                baseline = now.manifest
+            elif accepts_all:
+                baseline = baseline.with_all_of(now.manifest)
+            else:
+                baseline = self._after_run(view, machine, baseline, now)
+                if old is not None and machine not in self.earlier:  # no first scan has taken over the open run
+                    header = header._replace(open_run=old.open_run)
+            transaction.put.extend(storing(view, machine, header, baseline))
+        return transaction
+
+    def _after_run(self, view: Ledger, machine: str, baseline: Manifest, now: Contents) -> Manifest:
+        known = view.document(MACHINE, machine).body
+        scans = [each for each in self.earlier.get(machine, ()) if is_proven(known, each.identity)]
+        earlier = [each.contents(view.codec).manifest for each in scans]
+        generated = ObservedFiles(view, machine).created
+
+        def settled_fields(path: str) -> set[str]:
+            """Return the fields that a task manages. The content is settled if the run has written all of it."""
+            if not path.startswith("/"):
+                return set()
+            key = Key(machine, "path", path)
+            fields = managed_fields(self._ledger.find([key]).get(key))
+            found = {manifest.files[path].content for manifest in earlier if path in manifest.files}
+            digest, how = now.rewritten.get(path, ("", ""))
+            is_rewritten = digest in found and (how == "replaced" or (how == "overwritten" and path in generated))
+            state = now.manifest.files.get(path)
+            is_unpacked = path in self.unpacked.get(machine, ()) and state is not None and state.content not in found
+            return fields | {"content"} if is_rewritten or is_unpacked else fields
+
+        baseline = baseline.after_run(earlier, now.manifest, settled_fields)
+        # The baseline omits a crontab that was not seen, until root scans the machine again.
+        written = (path for user in self.crontabs.get(machine, ()) for path in crontab_paths(user))
+        unseen = [path for path in written if baseline.covers(path) and not (now.manifest.covers(path) or now.is_root)]
+        return baseline._replace(closed=(*baseline.closed, *unseen))

@@ -1,0 +1,255 @@
+"""Group the changes of a machine into findings: one for each file, account, key, package or hold.
+
+What a task declares is no finding, and what follows from a resource's drift belongs to that resource.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+import stat
+from collections import defaultdict
+from dataclasses import field
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.dataclass import dataclass
+from pyplay.ledger.baselines import managed_fields, source_of
+from pyplay.ledger.drift import EXISTS
+from pyplay.ledger.resources.kinds import MEMBERSHIP
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Sequence
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.state.inspection.comparing import Comparison
+    from pyplay.state.inspection.run_times import Visit
+    from pyplay.state.inspection.unmanaged import Change
+
+_INIT_LINK = re.compile(r"/etc/(?:rc\.d/)?rc.\.d/[SK]\d+(.*)")
+
+
+@dataclass(slots=True)
+class Finding:
+    """The `changes` of the file or item `name`. They are accepted together with their `side_effects`."""
+
+    name: str
+    changes: list[Change]
+    side_effects: list[Change] = field(default_factory=list["Change"])
+    run: Visit | None = None
+
+    @property
+    def kind(self) -> str:
+        """`file`, or the kind of the item."""
+        return "file" if self.name.startswith("/") else self.name.partition(":")[0]
+
+    @property
+    def verb(self) -> str:
+        """`created`, `deleted` or `changed`."""
+        return next((change.verb for change in self.changes if change.name == self.name), "changed")
+
+
+@dataclass(slots=True)
+class Compared:
+    """A resource with its `comparison` and `files`, and the changes that are `side_effects` of its drift."""
+
+    entry: LedgerEntry
+    comparison: Comparison
+    files: Collection[str]
+    side_effects: list[Change] = field(default_factory=list["Change"])
+    run: Visit | None = None
+
+
+class Attribute(NamedTuple):
+    """What an item says about a user: the attribute `name` of the resource, and for `groups`, the `group`."""
+
+    name: str
+    group: str = ""
+
+    @classmethod
+    def of(cls, change: Change) -> Attribute:
+        """Return the attribute that `change` is about. It is `EXISTS` for the account itself."""
+        kind, _, rest = change.name.partition(":")
+        detail = rest.partition(":")[2]
+        return cls("groups", detail) if kind == "member" else cls(detail or EXISTS)
+
+    def is_managed(self, watched: Collection[str]) -> bool:
+        """Whether all of it is among the `watched` attributes. `expires` stands for several."""
+        return self.name != "expires" and (self.name in watched or MEMBERSHIP + self.group in watched)
+
+    def has_drifted(self, names: Collection[str]) -> bool:
+        """Whether it changes along with one of the attributes `names` of a resource."""
+        if self.name == "expires":
+            return any("expire" in name for name in names)
+        return self.name in names or (self.name == "password" and "password_lock" in names)
+
+
+def subject_of(entry: LedgerEntry) -> str:
+    """Return the name that the resource of `entry` has in a baseline, if it has one there."""
+    _, kind, identity = entry.key
+    if kind in ("package", "selection"):
+        name = identity.partition(":")[0]  # without its architecture
+        return f"package:{name}" if kind == "package" else f"hold:{name}"
+    if kind == "authorized_key":
+        return f"key:{identity}"
+    return identity if kind == "path" else f"{kind}:{identity}"
+
+
+def _names_of(change: Change) -> list[str]:
+    """Return the names that a resource may have for `change`. A key's default file is named after its user."""
+    if change.name.startswith("key:") and source_of(change.name).endswith("/.ssh/authorized_keys"):
+        return [change.name, f"key:~{change.state.version}/.ssh/authorized_keys#{change.name.rpartition('#')[2]}"]
+    return [change.subject]
+
+
+def take_side_effects(changes: Iterable[Change], drifted: Sequence[Compared]) -> list[Change]:
+    """Add to the `drifted` resources the `changes` that their drift includes, and return the others.
+
+    A package keeps its change, since only `causes` knows what came with it.
+    """
+    by_name = {name: each for each in drifted for name in (subject_of(each.entry), *each.files)}
+    services = [each for each in drifted if each.entry.key.kind == "service"]
+    changes = list(changes)
+    links = {change.name: each for each in services for change in _links_of(each, changes)}
+    causes = {change.name: links.get(change.name) or _drift_behind(change, by_name) for change in changes}
+    key_files = {source_of(name): cause for name, cause in causes.items() if cause and name.startswith("key:")}
+    others: list[Change] = []
+    for change in changes:
+        cause = causes[change.name]
+        if cause is None and _is_implied(change):
+            cause = key_files.get(change.name)
+        (cause.side_effects if cause else others).append(change)
+    return others
+
+
+def _is_implied(change: Change) -> bool:
+    """Whether the change of a file or directory may be no more than that of something in it."""
+    return change.verb != "changed" or list(change.fields) == ["content"]
+
+
+def _drift_behind(change: Change, drifted: dict[str, Compared]) -> Compared | None:
+    names = _names_of(change)
+    cause = next((drifted[name] for name in names if name in drifted), None)
+    if change.name.startswith("package:"):
+        return None
+    if change.subject.startswith("user:") and cause is not None:
+        attributes = cause.comparison.names
+        return cause if EXISTS in attributes or Attribute.of(change).has_drifted(attributes) else None
+    if cause is not None:
+        return cause
+    if change.name.startswith("key:"):
+        # The file as a whole has drifted, or a task with `exclusive` would remove the key.
+        of_file = (drifted.get(source_of(name)) for name in names)
+        whole = (each for each in of_file if each and (each.entry.key.kind == "path" or each.comparison.reason))
+        cause = next(whole, None)
+    return cause or _container_of(change, drifted)
+
+
+def _container_of(change: Change, drifted: dict[str, Compared]) -> Compared | None:
+    """Return the directory or user with which `change` has gone or appeared."""
+    kind, _, name = change.subject.partition(":")
+    if kind in ("group", "key"):
+        containers = [f"user:{name if kind == 'group' else change.state.version}"]
+    else:
+        parts = change.name.split("/")
+        containers = ["/".join(parts[:length]) for length in range(2, len(parts))]
+    for each in filter(None, map(drifted.get, containers)):
+        is_gone = each.comparison.observed is None
+        if EXISTS in each.comparison.names and change.verb == ("deleted" if is_gone else "created"):
+            return each
+    return None
+
+
+def _links_of(service: Compared, changes: Iterable[Change]) -> list[Change]:
+    """Return the links that enable or mask `service`. An alias has the same target as the other links."""
+    if {"enabled", "masked", EXISTS}.isdisjoint(service.comparison.names):
+        return []
+    unit = service.entry.key.identity
+    links = [change for change in changes if change.state.type == stat.S_IFLNK]
+    of_systemd = [link for link in links if link.name.startswith("/etc/systemd/")]
+    named = [link for link in of_systemd if posixpath.basename(link.name) == unit]
+    targets = {link.state.content for link in named if link.state.version != "/dev/null"}
+    script = unit.removesuffix(".service")
+    of_init = [link for link in links if (match := _INIT_LINK.fullmatch(link.name)) and match[1] == script]
+    return [*named, *(link for link in of_systemd if link.state.content in targets), *of_init]
+
+
+def without_declared(changes: Iterable[Change], entries: Iterable[LedgerEntry]) -> list[Change]:
+    """Return `changes` without what the tasks of `entries` manage. That is either drift, or as they declare it."""
+    managed = {subject_of(entry): entry for entry in entries if any(not claim.implied for claim in entry.claims)}
+    changes = list(changes)
+    accounts = {
+        change.name: change.verb
+        for change in changes
+        if change.name.startswith(("user:", "group:")) and _has_declared_existence(change, managed.get(change.name))
+    }
+    remaining: list[Change] = []
+    for change in changes:
+        entry = next((managed[name] for name in _names_of(change) if name in managed), None)
+        if change.name.startswith("/"):
+            covered = managed_fields(entry)
+            fields = [name for name in change.fields if name not in covered]
+            if fields and not ("type" in change.fields and "type" in covered):
+                remaining.append(change._replace(fields=fields))
+        elif change.name.startswith("key:") and "content" in managed_fields(managed.get(source_of(change.name))):
+            continue
+        elif not _is_declared_item(change, entry, accounts):
+            remaining.append(change)
+    declared = {change.name for change in changes}.difference(change.name for change in remaining)
+    key_files = {source_of(name) for name in declared if name.startswith("key:")}
+    return [change for change in remaining if not (change.name in key_files and _is_implied(change))]
+
+
+def _has_declared_existence(change: Change, entry: LedgerEntry | None) -> bool:
+    if entry is None:
+        return False
+    attributes = entry.attributes
+    exists = attributes is not None and attributes.get("selection", "hold") == "hold"
+    return change.verb == ("created" if exists else "deleted")
+
+
+def _is_declared_item(change: Change, entry: LedgerEntry | None, accounts: dict[str, str]) -> bool:
+    """`accounts` has the verbs of those that were created or deleted as their tasks declare."""
+    kind, _, name = change.subject.partition(":")
+    if kind == "package":
+        return False  # see `causes`
+    if kind not in ("user", "group"):
+        return _has_declared_existence(change, entry)
+    watched = {attribute for claim in (entry.claims if entry else ()) for attribute in claim.watched}
+    if kind == "user" and Attribute.of(change).is_managed(watched):
+        return True
+    if change.verb == "created" and (change.name.startswith("member:") or change.state.origin == "access"):
+        return False  # a new account does not get that by default
+    return change.verb in (accounts.get(change.subject), accounts.get(f"user:{name}"))
+
+
+def grouped(changes: Iterable[Change]) -> list[Finding]:
+    """Return the findings of `changes`. What merely comes with another change becomes its side effect."""
+    by_subject: defaultdict[str, list[Change]] = defaultdict(list)
+    for change in changes:
+        by_subject[change.subject].append(change)
+    findings = {name: Finding(name, own) for name, own in by_subject.items()}
+    # By path: a member of that directory, a key in that file, or an account that an unreadable file may have.
+    contents = {posixpath.dirname(name): each for name, each in findings.items() if each.kind == "file"}
+    contents |= {source_of(name): each for name, each in findings.items() if each.kind == "key"}
+    if account := next((each for each in findings.values() if each.kind == "user"), None):
+        contents |= dict.fromkeys(("/etc/shadow", "/etc/gshadow"), account)
+    for name in sorted(findings):  # a directory is merged before its members, which pass it on
+        if main := _main_finding(findings[name], findings, contents):
+            merged = findings.pop(name)
+            main.side_effects += (*merged.changes, *merged.side_effects)
+    return list(findings.values())
+
+
+def _main_finding(finding: Finding, findings: dict[str, Finding], contents: dict[str, Finding]) -> Finding | None:
+    """Return the finding with which `finding` goes without saying, if there is one."""
+    change = finding.changes[0]
+    if finding.kind == "file":
+        return contents.get(finding.name) if _is_implied(change) else None
+    owner = None
+    if finding.kind == "group" and finding.verb != "changed":
+        owner = findings.get(f"user:{finding.name.partition(':')[2]}")
+    elif finding.kind == "key" and finding.verb == "deleted":
+        owner = findings.get(f"user:{change.state.version}")
+    elif finding.kind == "hold" and finding.verb == "deleted":
+        owner = findings.get(f"package:{finding.name.partition(':')[2]}")
+    return owner if owner is not None and owner.verb == finding.verb else None

@@ -1,0 +1,121 @@
+"""Make the `StateReader`s for each baseline. Those of many machines get their rows of the ledger in few round trips."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
+from pyplay.ledger import baselines, intents
+from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
+from pyplay.ledger.readings import manifest_digests
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.selection import Entries, Fetched, Selection
+from pyplay.state.inspection.state_reader import Baseline, Request, StateReader, deciding_claim
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.calls.direct_mode import DirectAccess
+    from pyplay.state.inspection.machine_state import MachineState
+
+
+def digests_of_directories(entries: Iterable[LedgerEntry]) -> set[str]:
+    """Return the digests of the blobs that say which files the directories and trees among `entries` have."""
+    directories = [
+        entry
+        for entry in entries
+        if kind_of(entry.key.kind).is_tree or (entry.attributes or {}).get("type") == "directory"
+    ]
+    return argument_digests(directories) | manifest_digests(directories)
+
+
+def apply_readers(ledger: Ledger, requests: Mapping[str, Sequence[Request]], *, probes: bool) -> dict[str, StateReader]:
+    """Return for each machine the reader of its `requests`, with the rows that it needs."""
+    readers: dict[str, StateReader] = {}
+    for machines in in_groups(requests):
+        records = with_documents(ledger, MACHINE, machines)
+        digests: dict[str, set[str]] = {}
+        for name in machines:
+            entries = [request.entry for request in requests[name]]
+            digests[name] = digests_of_directories(entries) | argument_digests(entries if probes else ())
+        blobs = ledger.blobs(set[str]().union(*digests.values()))
+        for name in machines:
+            record = {(MACHINE, name): records.document(MACHINE, name)}
+            own_blobs = {digest: blobs[digest] for digest in digests[name] if digest in blobs}
+            view = prefetched(ledger, Selection(documents=record), rows=Fetched({}, {}, record), blobs=own_blobs)
+            readers[name] = StateReader(view, name, Baseline.APPLY, requests[name], probes=probes)
+    return readers
+
+
+def intent_reader(ledger: Ledger, machine: str, scopes: Iterable[str]) -> StateReader:
+    """Return the reader of the open intents in `scopes` whose calls ran on `machine`."""
+    requests: list[Request] = []
+    for scope in scopes:
+        entries = [intent.entry for intent in intents.read(ledger, ledger.document(INTENT, scope))]
+        # If root has an intent for a resource, no other user is asked about it: that user could forge the answer.
+        keys_of_root = {entry.key for entry in entries if not entry.claims[0].limited_user}
+        for entry in entries:
+            claim = entry.claims[0]  # an intent has only one
+            if claim.machine == machine and not (claim.limited_user and entry.key in keys_of_root):
+                requests.append(Request(entry, claim))
+    return StateReader(ledger, machine, Baseline.INTENTS, requests)
+
+
+class DriftReaders:
+    """Has readers read the entries of `stack`, or of all stacks, that are on `hosts` or claimed by them.
+
+    The workers fetch those entries, because the controller would have to hold those of the whole fleet. The readers
+    that start at the same moment in a worker do so together.
+    """
+
+    def __init__(self, ledger: Ledger, stack: str | None, hosts: Collection[str]) -> None:
+        self._ledger = ledger
+        self._stack = stack
+        self._hosts = hosts
+        self._waiting: dict[str, Sequence[str]] = {}  # the scopes of each machine
+        self._fetching: asyncio.Task[Ledger] | None = None
+
+    async def run(self, reader: StateReader, scopes: Sequence[str], connect: DirectAccess) -> MachineState:
+        """Return the answer of `reader`, with the entries in `scopes` whose recorded calls ran on its machine."""
+        self._waiting[reader.machine] = scopes
+        # The task starts only when the event loop gets to it. Until then, other readers join.
+        if self._fetching is None:
+            self._fetching = asyncio.create_task(self._fetch())
+        view = await asyncio.shield(self._fetching)
+        requests = [request for request in self._requests(view, scopes) if request.claim.machine == reader.machine]
+        return await replace(reader, ledger=view, requests=requests)(connect)
+
+    async def _fetch(self) -> Ledger:
+        waiting, self._waiting = self._waiting, {}
+        self._fetching = None
+        selection = Selection(
+            scopes={scope for scopes in waiting.values() for scope in scopes},
+            entries=Entries.WITHOUT_MEMBERS,
+            documents={(kind, machine) for machine in waiting for kind in baselines.KINDS},
+        )
+        view = prefetched(self._ledger, selection)
+        rows = Fetched({scope: view.entries_without_members(scope) for scope in selection.scopes}, {}, {})
+        entries = [entry for in_scope in rows.scopes.values() for entry in in_scope.values()]
+        digests = argument_digests(entries) | manifest_digests(entries)
+        scopes = Selection(selection.scopes, selection.entries)
+        return prefetched(view, scopes, rows=rows, blobs=self._ledger.blobs(digests))
+
+    def _requests(self, view: Ledger, scopes: Iterable[str]) -> Iterator[Request]:
+        for scope in scopes:
+            for entry in view.entries_without_members(scope).values():
+                is_selected = scope in self._hosts or any(claim.host in self._hosts for claim in entry.claims)
+                if is_selected and (claim := deciding_claim(entry, self._stack) or self._requirements_claim(entry)):
+                    yield Request(entry, claim)
+
+    def _requirements_claim(self, entry: LedgerEntry) -> Claim | None:
+        """Return the claim of a pip task that names no package, as with `requirements`."""
+        for claim in entry.claims:
+            names_nothing = claim.implied and not claim.along  # `along` has what the task did name
+            if short_name(claim.module) == "pip" and names_nothing and self._stack in (None, claim.stack):
+                return claim
+        return None

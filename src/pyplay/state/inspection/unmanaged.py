@@ -1,0 +1,127 @@
+"""Find how a machine differs from its baseline, with the evidence of what has caused each difference.
+
+This runs in a worker. In the controller, `findings` and `causes` make the report from it.
+"""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import stat
+import time
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.ledger.baselines import source_of
+from pyplay.state.inspection.scanning import call_internal, decoding
+from pyplay.state.inspection.watch_settings import matcher
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping, Sequence
+
+    from pyplay.ledger.baselines import FileState, Manifest
+    from pyplay.state.inspection.scanning import Contents
+    from pyplay.tasks.actions.base import Remote
+
+_SUBJECT_KINDS = {"user": "user", "shadow": "user", "member": "user", "gshadow": "group"}
+
+
+class Change(NamedTuple):
+    """The `fields` in which the file or item `name` differs. `time` is the latest at which it may have changed."""
+
+    name: str
+    fields: Sequence[str]
+    old: FileState | None
+    new: FileState | None
+    time: float
+
+    @property
+    def verb(self) -> str:
+        """`created`, `deleted` or `changed`."""
+        if self.old is None:
+            return "created"
+        return "deleted" if self.new is None else "changed"
+
+    @property
+    def state(self) -> FileState:
+        """The new state, or else the last one."""
+        state = self.new or self.old
+        assert state is not None  # noqa: S101  # otherwise nothing would differ
+        return state
+
+    @property
+    def subject(self) -> str:
+        """The name under which it is reported. All items of a user or a group have that of their account."""
+        kind, _, rest = self.name.partition(":")
+        return f"{_SUBJECT_KINDS[kind]}:{rest.partition(':')[0]}" if kind in _SUBJECT_KINDS else self.name
+
+    @property
+    def old_target(self) -> str:
+        """The path to which it was a link, or ""."""
+        if self.old is None or self.old.type != stat.S_IFLNK or not self.old.version:
+            return ""
+        return posixpath.join(posixpath.dirname(self.name), self.old.version)
+
+
+class PackageRun(NamedTuple):
+    """One run of the package manager on the packages `names`. Their scripts wrote nothing before `scripts_began`."""
+
+    began: float
+    scripts_began: float
+    ended: float
+    names: Collection[str]
+    is_upgrade: bool
+
+
+class CoreRun(NamedTuple):
+    """A run of ansible-core that the machine has logged, and the `names` in the arguments of its calls."""
+
+    began: float
+    ended: float
+    names: Collection[str]
+
+
+class Evidence(NamedTuple):
+    """The `changes` of a machine, and the report of `remote.module_utils.change_evidence` on them."""
+
+    changes: Sequence[Change] = ()
+    owned: Collection[str] = ()
+    packaged: Collection[str] = ()
+    missing: Collection[str] = ()
+    times: Mapping[str, float] = {}
+    package_runs: Sequence[PackageRun] = ()
+    core_runs: Sequence[CoreRun] = ()
+
+
+async def find_changes(
+    remote: Remote, baseline: Manifest | None, now: Contents, ignored: Iterable[str], drifted_files: Sequence[str]
+) -> Evidence:
+    """Return how `now` differs from `baseline`, without the `ignored` patterns. Raises as `Remote.module` does."""
+    is_ignored, files = matcher(ignored), now.manifest.files
+    changes: list[Change] = []
+    for name, fields in sorted(baseline.differences(now.manifest)) if baseline else ():
+        change = Change(name, fields, baseline and baseline.files.get(name), files.get(name), now.time_of(name))
+        if not (is_ignored(change.subject) or is_ignored(source_of(name))):
+            changes.append(change)
+    if not (changes or drifted_files):
+        return Evidence()
+    args = {
+        "paths": [change.name for change in changes if change.name.startswith("/")],
+        "targets": [change.old_target for change in changes if change.old_target],
+        "timed": drifted_files,
+        "since": min((change.time for change in changes if change.time), default=time.time()),
+    }
+    result = await call_internal(remote, "change_evidence", args)
+    with decoding():
+        report: Any = json.loads(result["report"])
+        owned, packaged, missing = (set(map(str, report[name])) for name in ("owned", "packaged", "missing"))
+        times = {path: float(report["times"][path]) for path in drifted_files}
+        package_runs = list(map(_package_run, report["transactions"]))
+        core_runs = [
+            CoreRun(float(run["began"]), float(run["ended"]), set(run["names"])) for run in report["core_runs"]
+        ]
+    return Evidence(changes, owned, packaged, missing, times, package_runs, core_runs)
+
+
+def _package_run(fields: Any) -> PackageRun:
+    began, scripts_began, ended = (float(fields[name]) for name in ("began", "scripts_began", "ended"))
+    return PackageRun(began, scripts_began, ended, set(map(str, fields["names"])), fields["is_upgrade"] is True)

@@ -1,0 +1,108 @@
+"""Find the steps of a plan that write *private files*, whose text only `--diff` shows.
+
+A file is private unless it is known to be world-readable both before and after the apply. `access_lines` has
+the lines that are shown nevertheless.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from pathlib import PurePosixPath
+from typing import TYPE_CHECKING
+
+from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.resources.model import Change, ResourceId, is_open_to_others
+from pyplay.remote.module_utils.readability import keeps_readable
+from pyplay.report.secret_files import path_in
+from pyplay.state.plan.render.access_lines import CRON_JOB, public_line, public_syntax
+
+if TYPE_CHECKING:
+    import re
+    from collections.abc import Collection, Iterable
+
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.state.plan.model.steps import Plan, Step
+
+_Path = tuple[str, str]  # its scope and its name
+
+
+def private_steps(plan: Plan) -> set[int]:
+    """Return the identities of the steps that write a private file on any of their hosts."""
+    private: set[int] = set()
+    distinct_steps = {tuple(map(id, host.steps)): host.steps for host in plan.hosts.values()}
+    for steps in distinct_steps.values():
+        restricted, unseen = _restricted_paths(steps)
+        private.update(id(step) for step in steps if _writes_private_file(step, restricted, unseen))
+    return private
+
+
+def _restricted_paths(steps: Iterable[Step]) -> tuple[set[_Path], set[_Path]]:
+    """Return the paths that `steps` may restrict, and those that a package or a command has yet to create."""
+    restricted: set[_Path] = set()
+    missing: set[_Path] = set()
+    created: set[_Path] = set()
+    for step in steps:
+        for resource in (*step.resources, *step.outlook.preview):
+            missing.update((step.scope, need.identity) for need in resource.missing if need.kind == "path")
+            if resource.id.kind == "path" and _may_restrict(step, resource):
+                restricted.add((step.scope, resource.id.identity))
+            elif resource.id.kind == "path" and resource.change is Change.CREATE:
+                created.add((step.scope, resource.id.identity))
+    return restricted, missing - created
+
+
+def _may_restrict(step: Step, path: Resource) -> bool:
+    args = step.arguments or step.shown.arguments or {}
+    if args.get("recurse") and not keeps_readable(args.get("mode")):  # it also reaches the files that are yet to come
+        return True
+    if "mode" in path.unknown:
+        return not step.shown.readable_files.get(path.id.identity)
+    sets_mode = path.changes and "mode" in (path.after or ())
+    return sets_mode and not is_open_to_others({**(path.before or {}), **(path.after or {})})
+
+
+def _writes_private_file(step: Step, restricted: Collection[_Path], unseen: Collection[_Path]) -> bool:
+    args = step.arguments or step.shown.arguments or {}
+    if not step.shown.readable_files:  # the host has not been asked, or the task has no file
+        traits = traits_of(step.action.removeprefix(HANDED_OVER_PREFIX))
+        if traits.name:
+            return traits.whole_file or traits.edits_file or traits.name == "cron"
+        return ("dest" in args or "path" in args) and not step.on_device
+    if not all(step.shown.readable_files.values()):
+        return True
+    files = map(PurePosixPath, step.shown.readable_files if restricted or unseen else ())
+    paths = [(step.scope, str(path)) for file in files for path in (file, *file.parents)]
+    # Whatever creates the directory may also create the file, and that keeps its mode unless the task sets one.
+    sets_public_mode = keeps_readable(args.get("mode"), 0o600)
+    return any(path in restricted or (path in unseen and not sets_public_mode) for path in paths)
+
+
+def syntax_of_step(step: Step) -> re.Pattern[str]:
+    """Return the `public_syntax` of the files that `step` writes."""
+    if traits_of(step.action.removeprefix(HANDED_OVER_PREFIX)).name == "cron":
+        return CRON_JOB
+    resources = [resource.id for resource in (*step.resources, *step.outlook.preview) if not resource.implied]
+    return public_syntax(resources or [ResourceId("path", path_in(step.arguments or step.shown.arguments or {}))])
+
+
+def public_changes(diff: str, syntax: re.Pattern[str]) -> list[str]:
+    """Return the lines with the public `syntax` that the unified `diff` adds or removes, with their signs."""
+    return [line[0] + text for line in _changes(diff) if (text := public_line(line[1:], syntax))]
+
+
+def _changes(diff: str) -> list[str]:
+    lines = (line for line in diff.split("\n") if not line.startswith(("--- before", "+++ after")))
+    return [line for line in lines if line.startswith(("+", "-"))]
+
+
+def counted(diff: str, syntax: re.Pattern[str]) -> str:
+    """Return the `public_changes` in the unified `diff` of a private file, and the number of its other changes."""
+    public = public_changes(diff, syntax)
+    others = Counter(line[0] for line in _changes(diff)) - Counter(line[0] for line in public)
+    added, removed = others["+"], others["-"]
+    text = "".join(f"{line}\n" for line in public)
+    if not (added or removed):
+        return text or diff
+    lines = f"{'other ' if public else ''}line{'s' * (added != 1)}"
+    return f"{text}private file: {added} {lines} added, {removed} removed; --diff shows them\n"

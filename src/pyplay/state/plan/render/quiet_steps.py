@@ -1,0 +1,127 @@
+"""Leave out of a plan's text the steps that are expected to do nothing, and count them under the task that causes them.
+
+Say that a command is followed by 40 files that are right as they are. The command could change any of them, but 40
+lines with `?` would bury the real changes. The text has one line under the command instead:
+`its effect on 40 unchanged resources or tasks is known after apply`.
+
+The input and the output are steps of the plan's document. Those that are left out have the key `quiet`, and `follows`
+names the earlier task. The summary must agree with the text, so this module also counts the totals anew.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.resources.model import Change
+from pyplay.state.plan.render.document import total_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+
+
+def counted_at_causes(
+    steps: Sequence[JsonObject], is_listed: Callable[[JsonObject], bool]
+) -> tuple[list[JsonObject], int]:
+    """Return the listed steps, and the number of left-out resources that none of them causes.
+
+    Each listed step gets the key `rechecked`: the number of left-out resources that are uncertain because of it. The
+    others are uncertain because of the task of another host, for example.
+    """
+    listed: list[JsonObject] = []
+    causes: dict[str, int | None] = {}  # by task, the position in `listed` of the step under which it is counted
+    counts: Counter[int | None] = Counter()  # by position in `listed`, or None for no listed step
+    for step in steps:
+        if is_listed(step):
+            if causes.get(step["task"]) is None and step["verdict"] != "contingent":
+                causes[step["task"]] = len(listed)
+            listed.append(step)
+        elif step.get("quiet"):
+            cause = causes.get(step.get("follows", ""))
+            causes.setdefault(step["task"], cause)  # what a left-out step causes is counted under its own cause
+            counts[cause] += _totals_of(step).total()
+    counted: list[JsonObject] = [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)]
+    return counted, counts[None]
+
+
+def is_expected_handler(step: JsonObject) -> bool:
+    """Whether `step` is a restart or other action that is undecided, but that an expected change notifies."""
+    is_action = not (step["harmless"] or step.get("removes") or "preview" in step or step["diff"])
+    return step["handler"] and step["verdict"] == "undecided" and step.get("expected") == "runs" and is_action
+
+
+def is_reversed(step: JsonObject) -> bool:
+    """Whether `step` is a change that the last apply has reversed, such as a drain. It counts as an action."""
+    return bool(step.get("standing")) and step["verdict"] in ("none", "change")
+
+
+def shown_totals(document: JsonObject) -> Counter[str]:
+    """Return the totals of `document` as its text shows the steps. Those left out count as `rechecked`."""
+    totals = Counter[str](document["totals"])
+    for group in document["groups"]:
+        if group["status"] != "planned":
+            continue
+        for step in group["steps"]:
+            # Take the step out of the document's counters, and add it to those that match its text.
+            difference = _shown_totals_of(step)
+            difference.subtract(_resource_totals(step) if is_reversed(step) else _totals_of(step))
+            totals.update({name: count * len(group["hosts"]) for name, count in difference.items()})
+    return totals
+
+
+def step_totals(step: JsonObject) -> Counter[str]:
+    """Count the work of `step`, under the names of `shown_totals`."""
+    if step["verdict"] in ("failure", "contingent") or step["harmless"]:
+        return Counter()
+    if not step["settled"] or is_reversed(step):
+        totals = _shown_totals_of(step)
+    elif step["verdict"] == "action":
+        totals = Counter(actions=1)
+    else:
+        totals = _resource_totals(step)
+    return +totals  # without the counts that are zero
+
+
+def _resource_totals(step: JsonObject) -> Counter[str]:
+    return Counter(total_of(Change(resource["change"]), settled=step["settled"]) for resource in step["resources"])
+
+
+def previewed_resources(step: JsonObject) -> list[JsonObject]:
+    """Return the resources of `step` as its preview has them. That may have content which is otherwise unknown."""
+    previews = {(resource["kind"], resource["id"]): resource for resource in step.get("preview", ())}
+    return [{**previews.get((each["kind"], each["id"]), each), "cause": each["cause"]} for each in step["resources"]]
+
+
+def _shown_totals_of(step: JsonObject) -> Counter[str]:
+    """Like `_totals_of`, but under the names by which the text lists `step`."""
+    if is_reversed(step):
+        return Counter(actions=1)
+    totals = _totals_of(step, as_signs=True)
+    if is_expected_handler(step):
+        return Counter(actions=totals.total())
+    if step.get("quiet"):
+        return Counter(rechecked=totals.total())
+    if totals and step["verdict"] in ("none", "change") and not step["replacement"]:
+        totals = _totals_of({**step, "resources": previewed_resources(step)}, as_signs=True)
+        if totals.total() > totals["may_change"]:  # of five packages, only the new one is listed
+            totals["rechecked"] = totals.pop("may_change", 0)
+    totals["undecided"] += totals.pop("may_change", 0)  # both are listed with `?`
+    return totals
+
+
+def _totals_of(step: JsonObject, *, as_signs: bool = False) -> Counter[str]:
+    """Return what `step` adds to the totals of the document, if it is not settled.
+
+    The document counts its creations and updates as "unsettled". With `as_signs`, they count as "create" and "update",
+    like the signs `+` and `~` in the text.
+    """
+    if step["harmless"] or step["settled"] or step["verdict"] in ("read", "failure"):
+        return Counter()
+    if step["verdict"] == "undecided":
+        return Counter(undecided=1)
+    if step["verdict"] == "action":
+        return Counter(actions=1)
+    changes = [resource["change"] for resource in step["resources"]] or ["none"]
+    return Counter(total_of(Change(change), settled=as_signs and change != "none") for change in changes)

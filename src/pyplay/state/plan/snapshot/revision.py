@@ -1,0 +1,287 @@
+"""A *revision* is what the user supplied to an apply: the part of its snapshot that a rollback needs.
+
+It has the project's files, the environment variables that were read, the answers to prompts, and the options. Whatever
+describes the world is left out, and so is read again: facts, lookups, dynamic inventories, files that the tasks write
+on the controller, and files elsewhere on it, such as a certificate that is renewed there.
+"""
+
+# ruff: noqa: PTH118  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import json
+import os
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.remote.module_utils.options import to_bool
+from pyplay.run.request import RunRequest
+from pyplay.state.plan.model.codec import decode, encode
+from pyplay.state.plan.model.snapshot import (
+    COMMIT,
+    CONTENT,
+    LISTING,
+    OF_PATHS,
+    OUTPUT,
+    SUPPLIED,
+    VARIABLE,
+    Failure,
+    LargeFile,
+    Snapshot,
+    file_digest,
+    records_of,
+)
+from pyplay.state.plan.model.steps import CONTROLLER, Verdict
+from pyplay.state.plan.snapshot.recorder import Recorder
+from pyplay.state.plan.snapshot.replay import Replay
+from pyplay.state.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
+from pyplay.state.plan.snapshot.source_packs import packs_of, sources_in
+from pyplay.state.plan.snapshot.supplied import inputs_digest
+from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.fetch import local_path
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator, Mapping
+
+    from pyplay.ledger.revisions import StoredRevision
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.checkout import Checkout
+    from pyplay.state.plan.model.records import Proposal
+    from pyplay.state.plan.model.steps import Step
+
+PACK = "pack"
+"""The kind of stored file that holds `sources`."""
+_LONG_LISTING = 256
+_MISSED = "missed"
+_DECIDING = ("connection", "user", "become", "become_user", "become_method", "force_handlers")
+"""With the playbooks, the inventory and `-e`, these options tell one revision from another."""
+_FILE_OPTIONS = ("private_key", "connection_password_file", "become_password_file", "vault_password_file", "vault_id")
+_PATH_OPTIONS = ("playbooks", "inventory", "extra_vars", "module_path", *_FILE_OPTIONS)
+_ACCESS = ("forks", "timeout", "executor", "ssh_common_args", "ssh_extra_args", "sftp_extra_args", "scp_extra_args")
+_OPTIONS = (*_DECIDING, *_PATH_OPTIONS, *_ACCESS, "ask_pass", "ask_become_pass", "ask_vault_pass", "stack")
+
+
+class Revision(NamedTuple):
+    """`root` is the project's directory, and `top` that of the repository around it, or else the same."""
+
+    options: Mapping[str, Any]
+    snapshot: Snapshot
+    root: str
+    top: str
+
+    @classmethod
+    def of(cls, proposal: Proposal, project: Project, checkout: Checkout) -> Revision:
+        """Return the revision from which `proposal` was made in `checkout`."""
+        snapshot, root = proposal.snapshot, checkout.root
+        top = next((str(each) for each in (Path(root), *Path(root).parents) if os.path.lexists(each / ".git")), root)
+        named = (
+            *(base for files in project.inventory.vars_files for base in _vars_directories(files.basedir)),
+            *project.options.inventory_sources,
+            *(text[1:] for text in project.request.extra_vars if text.startswith("@")),
+            *filter(None, [project.settings.config_file]),
+        )
+        places = {
+            os.path.normpath(os.path.join(snapshot.directory, each))
+            for each in (top, *snapshot.projects, *snapshot.roles, *named)
+        }
+        prefixes = tuple(os.path.join(place, "") for place in places)
+        outputs = _outputs(proposal)
+
+        def is_in_project(path: str) -> bool:
+            return f"{path}/".startswith(prefixes) and path not in outputs
+
+        def is_supplied(key: str) -> bool:
+            kind, _, subject = key.partition(" ")
+            if kind in OF_PATHS:
+                return is_in_project(os.path.normpath(subject))
+            return kind == "prompt" or (kind == VARIABLE and subject != "HOME")
+
+        records = {key: record for key, record in snapshot.records.items() if is_supplied(key)}
+        records |= {f"{OUTPUT} {path}": None for path in outputs if path.startswith(prefixes)}
+        records |= {f"{SUPPLIED} {place}": int(snapshot.began.timestamp() * 1e9) for place in places}
+        records |= {f"{COMMIT} {top}": checkout.commit} if checkout.commit else {}
+        sources = {
+            path: source if source.is_small or source.content is None else source._replace(content=None)
+            for path, source in snapshot.sources.items()
+            if is_in_project(path)
+        }
+        given = RunRequest.of(proposal.options).options()
+        options = {name: given[name] for name in _OPTIONS}
+        return cls(options, replace(snapshot, records=records, sources=sources, secrets=(), seed=""), root, top)
+
+    def identity(self, proposal: Proposal) -> list[Any]:
+        """Return what is equal for equal revisions, in any checkout. It must be stored only as a keyed digest."""
+        records = self.snapshot.records
+        programs = (path for path, each in self.snapshot.sources.items() if each.digest and each.status.st_mode & 0o100)
+        return [
+            bool(self.snapshot.sources),  # an older plan or revision has none, but may hold files that git ignores
+            inputs_digest(replace(proposal, snapshot=self.snapshot)),
+            sorted(os.path.relpath(path, self.root) for path in programs if path.startswith(self.top)),
+            sorted((os.path.relpath(path, self.root), str(link)) for path, link in records_of(records, "readlink")),
+            [source for source in self.options["inventory"] if "," in source],
+            [self.options.get(name) for name in _DECIDING],
+        ]
+
+    def packed(self) -> tuple[str, dict[str, bytes]]:
+        """Return the manifest and the files, for `ledger.revisions`."""
+        records = self.snapshot.records
+        files = {key: record for key, record in records.items() if isinstance(record, bytes)}
+        for path, names in records_of(records, LISTING):
+            if not isinstance(names, Failure) and len(names) > _LONG_LISTING:  # revisions share it then
+                files[f"{LISTING} {path}"] = json.dumps(names).encode()
+        others = {key: record for key, record in records.items() if key not in files}
+        files |= {f"{PACK} {number}": pack for number, pack in enumerate(packs_of(self.snapshot.sources, self.top))}
+        return encode(tuple(self._replace(snapshot=replace(self.snapshot, records=others, sources={})))), files
+
+    @classmethod
+    def unpacked(cls, stored: StoredRevision) -> Revision:
+        """Return the revision that was `packed`, with the files that its runs have read since."""
+        options, snapshot, root, top = decode(stored.manifest)
+        records = dict(snapshot.records)
+        records |= {f"{CONTENT} {path}": content for path, content in records_of(stored.files, CONTENT)}
+        records |= {f"{LISTING} {path}": json.loads(names) for path, names in records_of(stored.files, LISTING)}
+        sources = sources_in((pack for _, pack in records_of(stored.files, PACK)), top, snapshot.began.timestamp())
+        for path, source in sources.items():
+            if source.digest in stored.contents:
+                records.setdefault(f"{CONTENT} {path}", stored.contents[source.digest])
+        return cls(options, replace(snapshot, records=records, sources=sources), root, top)
+
+    def moved_to(self, root: str) -> Revision:
+        """Return the revision as if it had been checked out with its project at `root`."""
+
+        def moved(path: Any) -> Any:
+            if not (isinstance(path, str) and f"{path}/".startswith(os.path.join(self.top, ""))):
+                return path
+            if f"{path}/".startswith(f"{self.root}/"):  # records are found by the exact spelling of their paths
+                return root + path.removeprefix(self.root)
+            return os.path.normpath(os.path.join(root, os.path.relpath(path, self.root)))
+
+        old = self.snapshot
+
+        def moved_option(value: Any) -> Any:
+            if value.__class__ in (list, tuple):
+                return tuple(map(moved_option, value))
+            label, at, path = value.rpartition("@") if isinstance(value, str) else ("", "", value)
+            if isinstance(path, str) and path.startswith("../") and (at or "=" not in path):
+                absolute = os.path.normpath(os.path.join(old.directory, path))
+                path = absolute if moved(absolute) == absolute else path  # it has not moved along
+            return label + at + moved(path) if isinstance(path, str) else path
+
+        if root == self.root:
+            return self
+        records: dict[str, Any] = {}
+        for key, record in old.records.items():
+            kind, _, subject = key.partition(" ")
+            records[f"{kind} {moved(subject)}"] = moved(record) if kind in ("realpath", VARIABLE) else record
+            if kind == SUPPLIED and moved(subject) != subject:  # the age of another checkout's files proves nothing
+                records[f"{kind} {moved(subject)}"] = 0
+        projects, roles = tuple(map(moved, old.projects)), tuple(map(moved, old.roles))
+        sources = {moved(path): source for path, source in old.sources.items()}
+        snapshot = replace(
+            old, directory=moved(old.directory), records=records, sources=sources, projects=projects, roles=roles
+        )
+        options = {name: moved_option(each) if name in _PATH_OPTIONS else each for name, each in self.options.items()}
+        return Revision(options, snapshot, root, moved(self.top))
+
+    @property
+    def files(self) -> dict[str, bytes]:
+        """The contents of the files in the repository, by path."""
+        contents = records_of(self.snapshot.all_records(), CONTENT)
+        return {path: data for path, data in contents if isinstance(data, bytes) and path.startswith(f"{self.top}/")}
+
+    def is_checked_out(self, options: Mapping[str, Any]) -> bool:
+        """Whether a plan with `options` gets this revision's files, extra variables and environment."""
+        variables = records_of(self.snapshot.records, VARIABLE)
+        digests = (
+            (path, digest) for path, digest in self.snapshot.digests().items() if path.startswith(f"{self.top}/")
+        )
+        try:
+            return (
+                list(options["extra_vars"]) == list(self.options["extra_vars"])
+                and all(os.environ.get(name) == value for name, value in variables if value is not None)
+                and all(file_digest(path) == digest for path, digest in digests)
+            )
+        except OSError:
+            return False
+
+
+def _vars_directories(basedir: str) -> tuple[str, str]:
+    return os.path.join(basedir, "group_vars"), os.path.join(basedir, "host_vars")
+
+
+def _outputs(proposal: Proposal) -> set[str]:
+    """Return the files that the plan's tasks make on the controller, and their directories that do not exist yet."""
+    snapshot = proposal.snapshot
+    outputs: set[str] = set()
+    for name, host in proposal.plan.in_full.hosts.items():
+        for step in host.steps:
+            for basedir in snapshot.projects:
+                outputs.update(os.path.normpath(path) for path in _written_by(step, name, basedir))
+    parents = {str(parent) for path in outputs for parent in Path(path).parents}
+    return outputs | {parent for parent in parents if not os.path.lexists(parent)}
+
+
+def _written_by(step: Step, host: str, basedir: str) -> Iterator[str]:
+    args = step.arguments or {}
+    if traits_of(step.action).name == "fetch":
+        src, dest = args.get("src"), args.get("dest")
+        if isinstance(src, str) and isinstance(dest, str):
+            with suppress(ActionFailed, TypeError, ValueError):  # the task will fail, or `flat` is not known yet
+                yield str(local_path(basedir, step.delegate or host, src, dest, to_bool(args.get("flat", False))))
+    elif (step.scope or host) == CONTROLLER:
+        if step.verdict is Verdict.ACTION and "creates" in args:
+            yield os.path.join(basedir, str(args.get("chdir", "")), str(args["creates"]))
+        for resource in (*step.managed, *step.outlook.preview):
+            before, after = resource.before or {}, resource.after or {}
+            sets_content = "content" in (*(resource.wanted or ()), *resource.unknown)
+            if resource.id.kind == "path" and (sets_content or before.get("content") != after.get("content")):
+                yield resource.id.identity
+
+
+class RevisionRecorder(Recorder):
+    """Records a plan that reads the `snapshot` of a revision in place of the checkout.
+
+    If it `is_unpacked`, there is no checkout, and only the files that the revision holds are on disk.
+    Raises AuthorError if a file that was too large to store has changed.
+    """
+
+    def __init__(self, snapshot: Snapshot, *, is_unpacked: bool = False) -> None:
+        super().__init__()
+        self.sources, self.is_unpacked = snapshot.sources, is_unpacked
+        self._replay = Replay(snapshot)
+        self.records.update({key: each for key, each in snapshot.records.items() if not isinstance(each, LargeFile)})
+
+    def missed_files(self) -> set[str]:
+        """Return the files that the plan has tried to read, and could not get."""
+        return {path for path, _ in records_of(self.records, _MISSED)}
+
+    def lacking_files(self, trees: Collection[str]) -> list[str]:
+        """Return the files at or below the paths `trees` that neither the revision, the checkout nor git has."""
+        lacking: list[str] = []
+        prefixes = tuple(os.path.join(tree, "") for tree in trees)
+        for path, source in self.sources.items():
+            if source.names is None and f"{path}/".startswith(prefixes):
+                try:
+                    self._replay.content(path)
+                except AuthorError, OSError:
+                    lacking.append(path)
+        return lacking
+
+    def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        return super()._of_path(kind, path, lambda path: self._replay.query_path(function, path))
+
+    def _read(self, path: str) -> bytes | LargeFile:
+        try:
+            content = self._replay.content(path)
+        except AuthorError:
+            self._add(f"{_MISSED} {path}", None)  # the task may ignore the error
+            raise
+        return content if isinstance(content, bytes) else super()._read(path)
+
+    def _variable(self, name: str) -> str | None:
+        value = super()._variable(name)
+        return value if CURRENT.get() in (LIVE, NESTED) else self.records[f"{VARIABLE} {name}"]

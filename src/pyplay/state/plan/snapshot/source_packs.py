@@ -1,0 +1,61 @@
+"""Encode the `Snapshot.sources` of a revision as *packs*, of which similar revisions share most.
+
+A file's path decides its pack, so an edit changes only one. A pack holds nothing that differs between two checkouts:
+its paths are relative, and it has no times. It is a line of JSON with a row for each path, followed by the contents.
+"""
+
+# ruff: noqa: PTH118  # a tree has many files, and `Path` is slow
+
+from __future__ import annotations
+
+import hashlib
+import io
+import json
+import os
+import zlib
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.state.plan.model.snapshot import FileStatus, SourceFile
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+_PATHS_PER_PACK = 32
+_MAX_PACKS = 64
+_MAX_SHARING_BYTES = 16 << 10  # a larger content gets a pack of its own
+
+
+def packs_of(sources: Mapping[str, SourceFile], top: str) -> list[bytes]:
+    """Return the packs of `sources`. `top` is the directory of the repository."""
+    count = min(1 << (len(sources) // _PATHS_PER_PACK).bit_length(), _MAX_PACKS)  # it changes only when they double
+    groups: defaultdict[int | str, dict[str, SourceFile]] = defaultdict(dict)
+    for path in sorted(sources):
+        name = path.removeprefix(f"{top}/")
+        is_large = len(sources[path].content or b"") > _MAX_SHARING_BYTES
+        groups[name if is_large else zlib.crc32(os.fsencode(name)) % count][name] = sources[path]
+    return [_pack(group) for group in groups.values()]
+
+
+def _pack(sources: Mapping[str, SourceFile]) -> bytes:
+    rows: list[tuple[object, ...]] = []
+    for name, (status, digest, names, content, _) in sources.items():
+        detail = digest if content is None else len(content)
+        rows.append((name, status.st_mode, status.st_size, status.st_uid, detail if names is None else sorted(names)))
+    return b"".join((json.dumps(rows).encode(), b"\n", *(each.content or b"" for each in sources.values())))
+
+
+def sources_in(packs: Iterable[bytes], top: str, time: float) -> dict[str, SourceFile]:
+    """Return the sources that `packs` hold. They all get the modification `time`."""
+    sources: dict[str, SourceFile] = {}
+    for pack in map(io.BytesIO, packs):
+        for name, mode, size, owner, detail in json.loads(pack.readline()):
+            path, status = os.path.join(top, name), FileStatus(mode, size, owner, time, int(time * 1e9))
+            if isinstance(detail, int):
+                content = pack.read(detail)
+                sources[path] = SourceFile(status, hashlib.sha256(content).hexdigest(), content=content, is_small=True)
+            elif isinstance(detail, str):
+                sources[path] = SourceFile(status, detail)
+            else:
+                sources[path] = SourceFile(status, names=detail)
+    return sources

@@ -1,0 +1,1 @@
+"""The side of a plan that runs in the controller: it starts the run, and observes it."""

@@ -1,0 +1,473 @@
+"""Make a plan by running the playbooks in planning mode.
+
+The ordinary scheduler runs them, so includes, loops and handlers behave as they will in the apply. The workers only
+probe each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger,
+the plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
+
+`describe` turns the finished plan into its document, from which all output is made. `OtherStacks` warns of files that
+another playbook writes too, and `requested_keys` resolves the option `--replace`.
+"""
+
+from __future__ import annotations
+
+import tempfile
+from collections import defaultdict
+from contextlib import closing, nullcontext
+from functools import cache, partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source import inputs
+from pyplay.history.pending_work import stored_form
+from pyplay.language.playbook.addresses import Address, spellings, stable_address
+from pyplay.ledger.drift import contents_by_stack
+from pyplay.ledger.location import path_in_project
+from pyplay.ledger.locks import busy_warning, running_elsewhere
+from pyplay.ledger.machines import is_other_machine, known_machines
+from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.resources.declarations import own_declarations
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.selection import Entries
+from pyplay.report.diffs import diff_text
+from pyplay.report.masking import mask_value
+from pyplay.report.shown import one_line
+from pyplay.run.pending_work.tracker import PendingTracker
+from pyplay.run.runs import run_playbooks
+from pyplay.scheduler.bystanders import WithoutHosts
+from pyplay.state.plan.model.basis import compare_with_ledger
+from pyplay.state.plan.model.overview import Overview
+from pyplay.state.plan.model.read_only_tasks import declaration_warnings
+from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Basis, Plan
+from pyplay.state.plan.render.document import document_of
+from pyplay.state.plan.render.host_names import host_groups
+from pyplay.state.plan.render.secret_diffs import with_secret_diffs_marked
+from pyplay.state.predict.controller.builder import PlanBuilder
+from pyplay.state.predict.controller.changed_actions import ChangedActions
+from pyplay.state.predict.controller.early_logins import EarlyLogins
+from pyplay.state.predict.controller.host_dependencies import HostDependencies
+from pyplay.state.predict.controller.planner import Planner
+from pyplay.state.predict.controller.unchanged_actions import StandingSteps, without_standing
+from pyplay.state.predict.controller.unchanged_hosts import without_unchanged
+from pyplay.state.predict.worker.forecast_log import ForecastLog
+from pyplay.state.predict.worker.lookups import planned_in_scheduler
+from pyplay.state.predict.worker.modes import plan_mode
+from pyplay.state.predict.worker.outside_calls import OutsideCalls
+from pyplay.state.recording.controller.applied_actions import AppliedActions
+from pyplay.state.recording.controller.hosts import resolve_intents, review_machines
+from pyplay.state.recording.controller.ledger_recorder import MachineTracker
+from pyplay.state.recording.controller.opening import (
+    check_stack,
+    is_new_workspace,
+    open_ledger,
+    project_of,
+    stack_of,
+    uses_ledger,
+)
+from pyplay.state.recording.controller.pending_work import ended_units, in_ledger, loads_among, pending_store
+from pyplay.state.recording.controller.plan_drift import warn_of_drift
+from pyplay.state.recording.controller.rollouts import latest_rollouts
+from pyplay.state.recording.controller.sources import sources_of
+from pyplay.state.recording.controller.step_signatures import AppliedSteps
+from pyplay.state.recording.edit.editing import matches
+from pyplay.state.recording.git import git_of
+from pyplay.state.recording.worker.ledger_view import LedgerView
+from pyplay.state.recording.worker.protection import check_tasks, refuse
+from pyplay.state.removal.api import Trace, check_options, with_removals
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+
+    from pyplay.history.pending_work import PendingWork
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.state.plan.model.steps import Call, Step
+    from pyplay.state.predict.controller.guards import Guards
+    from pyplay.state.recording.worker.holding import Holding
+
+
+def make_plan(
+    project: Project, console: Console, playbooks: Sequence[LoadedPlaybook], holding: Holding | None = None
+) -> Plan:
+    """Probe the hosts and return the plan. A rollback has a `holding`. Raises AuthorError and KeyboardInterrupt."""
+    # report errors in users' resource declarations before any host is contacted
+    own_declarations(project.all_directories)
+    check_options(project)
+    request = project.request
+    asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
+    if uses_ledger(project) or asks_for_ledger or request.skip_unchanged:
+        with closing(open_ledger(project)) as ledger:
+            return _LedgerPlanning(project, console, ledger, holding).make_plan(playbooks)
+    handlers, _ = _pending_work(project, None, "")
+    plan = _run_planning(project, console, playbooks, None, handlers)
+    return with_secret_diffs_marked(plan, project.secret_files, None)
+
+
+def _pending_work(
+    project: Project, ledger: Ledger | None, stack: str
+) -> tuple[dict[str, list[PendingWork]], dict[str, list[PendingWork]]]:
+    """Return by host the handlers and the other work that earlier runs have left for the project's playbooks."""
+    store = pending_store(project, None, ledger, stack)
+    added = () if ledger is None else in_ledger(project, ledger, stack).hosts()  # such as those of `add_host`
+    hosts = list(map(str, (*project.inventory.hosts, "localhost", *added)))
+    handlers = {host: pending for host in hosts if (pending := store.handlers(host))}
+    other_work = {host: pending for host in hosts if (pending := store.other_work(host))}
+    return handlers, other_work
+
+
+def _run_planning(
+    project: Project,
+    console: Console,
+    playbooks: Sequence[LoadedPlaybook],
+    tracker: MachineTracker | None,
+    handlers: Mapping[str, Sequence[PendingWork]],
+    *,
+    trace: Trace | None = None,
+    standing: StandingSteps | None = None,
+    outside_calls: OutsideCalls | None = None,
+    observing: Callable[[Observer], Observer] = lambda observer: observer,
+) -> Plan:
+    """Run the playbooks in planning mode. `handlers` are those that earlier runs left pending, by host.
+
+    `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `outside_calls` gets
+    the results of calls that may have side effects, or else has them already. `observing` wraps the observer.
+    """
+    builder = PlanBuilder()
+    outside_calls = outside_calls or OutsideCalls()
+    view = tracker and tracker.ledger_view
+    only_shown = _is_only_shown(project, view)
+    with (
+        tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
+        closing(ForecastLog(file.name, outside_calls)) as journal,
+        planned_in_scheduler(project.environment, journal),
+    ):
+        planner = Planner(builder, journal, trace, standing)
+        pending = PendingTracker(EarlyLogins(planner), None, console.warn)
+        for host in handlers:
+            pending.carry_over(host, handlers[host])
+        exit_code = run_playbooks(
+            project,
+            console,
+            playbooks,
+            project.caller.zygote,
+            mode=partial(plan_mode, file.name, view, only_shown=only_shown, earlier_results=outside_calls.earlier),
+            observer=observing(pending),
+            observing=tracker.observing if tracker else nullcontext,
+        )
+        if exit_code == INTERRUPTED:
+            raise KeyboardInterrupt
+        for warning in declaration_warnings(project.loader.tasks.values(), project.settings):
+            project.warn(warning)
+        if exit_code:  # a failure may have ended the run early
+            builder.set_unreached(planner.unreached_hosts([play for _, plays in playbooks for play in plays]))
+        rollouts = planner.rollouts
+        overview = Overview(
+            plays=tuple(rollouts.plays.values()), restarts=rollouts.restarts, unread_sources=unread_sources(project)
+        )
+        stored = {host: stored_form(handlers[host]) for host in handlers}
+        return replace(builder.build(journal.locations()), overview=overview, pending_handlers=stored)
+
+
+def _is_only_shown(project: Project, view: LedgerView | None) -> bool:
+    """Whether the steps can do without what only the ledger needs. `--skip-unchanged` compares them with that."""
+    return project.request.only_shown and not (view and view.notes_variable_reads)
+
+
+def unread_sources(project: Project) -> tuple[str, ...]:
+    """Return the inventory sources that could not be read. The default source may be absent."""
+    unread = (source for source, is_read in project.inventory.parsed.items() if not is_read)
+    return tuple(path_in_project(each) for each in unread if project.request.inventory or inputs.exists(each))
+
+
+def describe(project: Project, plan: Plan, *, shows_private: bool, brief: bool = False) -> dict[str, Any]:
+    """Return the document of `plan`, with the project's secrets masked. `brief` omits what only JSON and -v show."""
+    diffs = partial(diff_text, safe=str, context=max(0, project.settings.diff_context))
+    hide = partial(mask_value, mask=project.secrets.mask)
+    document = document_of(plan, hide, diffs, project.secret_files, shows_private=shows_private, brief=brief)
+    return document | host_groups(plan.hosts, project.inventory, hide)
+
+
+class _LedgerPlanning:
+    """Makes a plan, and completes it from `ledger`. No lock is taken.
+
+    The ledger adds:
+
+    - the cause of each change, and how the rollouts and actions differ from the last apply;
+    - the replacements and the orphans;
+    - the versions of the ledger's entries, which the apply checks to detect a stale plan.
+    """
+
+    def __init__(self, project: Project, console: Console, ledger: Ledger, holding: Holding | None) -> None:
+        self._project = project
+        self._console = console
+        self._ledger = ledger
+        self._stack = stack_of(project)
+        self._view = LedgerView(ledger, self._stack, records=False, trusts=project.request.no_refresh)
+        self._view.holding = holding
+        requested = project.request.skip_unchanged
+        skips_unchanged = project.settings.skip_unchanged if requested is None else requested
+        self._view.notes_variable_reads = skips_unchanged and holding is None
+        self._dependencies: HostDependencies | None = None
+        self._machines = MachineTracker(self._view, project.reads)
+        self._outside_calls = OutsideCalls()
+
+    def make_plan(self, playbooks: Sequence[LoadedPlaybook]) -> Plan:
+        """Probe the hosts, and return the complete plan."""
+        project, ledger, stack = self._project, self._ledger, self._stack
+        owner = project_of(project)
+        check_stack(project, ledger, stack, owner)
+        resolve_intents(project, ledger)  # find out what interrupted runs have left behind
+        # Read before the hosts are probed, so that a run which begins meanwhile counts as newer than this plan.
+        serial = ledger.serial()
+        checkout = git_of(project).checkout()
+        requested = self._request_replacements()
+        self._note_new_workspace()
+
+        # The trace is the evidence for orphans. A rollback goes by its records, and has no doubts to settle.
+        trace = Trace(project, None if self._view.holding else partial(self._plan_revision, checkout.root))
+        applied = AppliedSteps(ledger, stack)
+        plan, standing = self._probe_hosts(playbooks, applied, trace)
+
+        contacted = self._machines.machines
+        replaced, void = self._replaced_machines()
+        plan = without_standing(plan, applied.rebuilt_hosts(contacted).union(void, standing.reversals.broken_hosts()))
+        plan = self._compared_with_last_apply(plan, standing.guards)
+        plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
+        OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
+        plan = with_secret_diffs_marked(plan, project.secret_files, ledger)
+        self._refuse_protected(plan, replaced)
+
+        # What the plan rests on. The apply compares it with what it finds.
+        basis = Basis(
+            lineage=ledger.lineage(),
+            workspace=ledger.workspace,
+            stack=stack,
+            project=owner,
+            versions=versions,
+            machines=contacted,
+            void=void,
+            sources=sources_of(project),
+            serial=serial,
+            checkout=checkout,
+        )
+        plan = with_removals(project, self._console, ledger, replace(plan, ledger=basis), basis, trace=trace)
+        if not (self._view.holding or project.request.no_refresh):
+            warn_of_drift(project, ledger, stack, plan)
+        for warning in unmet_requests(plan, requested) if requested else ():
+            project.warn(warning)
+        return without_unchanged(project, ledger, plan, basis, self._dependencies) if self._dependencies else plan
+
+    def _request_replacements(self) -> dict[str, set[Key]]:
+        """Tell the workers what `--replace` names, and return the resources for each of its addresses."""
+        addresses = self._project.request.replace
+        requested = requested_keys(self._ledger, self._stack, addresses) if addresses else {}
+        self._view.to_replace.update(*requested.values())
+        return requested
+
+    def _note_new_workspace(self) -> None:
+        if is_new_workspace(self._ledger):
+            note = f"The workspace {self._ledger.workspace} does not exist yet; an apply creates it."
+            self._console.write_note(one_line(note) + "\n")
+
+    def _probe_hosts(
+        self, playbooks: Sequence[LoadedPlaybook], applied: AppliedSteps, trace: Trace
+    ) -> tuple[Plan, StandingSteps]:
+        """Run the playbooks with the pending work of earlier runs. Return the plan, and what has marked its steps."""
+        project, ledger = self._project, self._ledger
+        handlers, other_work = _pending_work(project, ledger, self._stack)
+        if holding := self._view.holding:  # the work of other hosts stays pending
+            handlers = {host: work for host, work in handlers.items() if host in holding.roles.affected}
+            other_work = {host: work for host, work in other_work.items() if host in holding.roles.affected}
+        self._view.loads = loads_among(other_work)
+        # Signatures tell which steps are standing. They are of no use if there is no earlier apply to compare with, and
+        # the plan is `only_shown`, that is, neither saved nor applied.
+        self._view.signs_steps = not (project.request.only_shown and applied.is_empty)
+        standing = StandingSteps(applied, handlers.keys() | other_work.keys())
+        needed_trace = trace if ledger.scopes(self._stack) else None  # without entries, there are no orphans
+        plan = _run_planning(
+            project,
+            self._console,
+            playbooks,
+            self._machines,
+            handlers,
+            trace=needed_trace,
+            standing=standing,
+            outside_calls=self._outside_calls,
+            observing=partial(self._observing, standing.guards),
+        )
+        if holders := running_elsewhere(ledger, plan.hosts):
+            project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
+        pending = {host: other_work[host] for host in plan.hosts if host in other_work}
+        ended = ended_units(project, ledger, pending)
+        remaining = {host: tuple(work for work in pending[host] if work not in ended) for host in pending}
+        return replace(plan, pending_work=remaining), standing
+
+    def _observing(self, guards: Guards, observer: Observer) -> Observer:
+        if self._view.holding:
+            return WithoutHosts(observer, self._view.holding.roles.omitted)
+        if self._view.notes_variable_reads:
+            observer = self._dependencies = HostDependencies(observer, guards)
+        return observer
+
+    def _plan_revision(
+        self, root: str, name: str, hosts: Collection[str], summarize: Callable[[Plan, Trace], Any]
+    ) -> Any:
+        """Plan the stored revision `name` on `hosts`. Return the summary of that plan, or None if there is none."""
+        from pyplay.state.predict.controller.earlier_revision import with_revision  # noqa: PLC0415  # rarely needed
+
+        def make_plan(project: Project, console: Console, ledger: Ledger) -> Any:
+            tracker = MachineTracker(LedgerView(ledger, self._stack, records=False), project.reads)
+            trace, outside_calls = Trace(project), OutsideCalls(self._outside_calls.results)
+            plan = _run_planning(
+                project, console, project.playbooks, tracker, {}, trace=trace, outside_calls=outside_calls
+            )
+            contacted = self._machines.machines  # the revision's inventory may have other addresses
+            moved = {
+                host for host, machine in tracker.machines.items() if is_other_machine(contacted.get(host), machine)
+            }
+            return summarize(replace(plan, hosts={host: plan.hosts[host] for host in plan.hosts.keys() - moved}), trace)
+
+        return with_revision(self._project, root, name, hosts, make_plan)
+
+    def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
+        """Return the names that lead to another machine than their entries describe, and all those that may do so.
+
+        `--prune` removes nothing from the latter.
+        """
+        contacted, recorded = self._machines.machines, known_machines(self._ledger)
+        replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
+        return replaced, tuple(sorted(replaced | review_machines(self._project, recorded, contacted)))
+
+    def _compared_with_last_apply(self, plan: Plan, guards: Guards) -> Plan:
+        """Add to the overview of `plan` how its rollouts and actions differ from those of the last apply."""
+        previous = {rollout.play: rollout for rollout in latest_rollouts(self._ledger, self._stack)}
+        mask = self._project.secrets.mask
+        plays = tuple(play._replace(previous=previous.get(mask(play.rollout.play))) for play in plan.overview.plays)
+        working = self._view.holding.roles.affected if self._view.holding else plan.hosts
+        compared = replace(plan, hosts={name: host for name, host in plan.hosts.items() if name in working})
+        actions = ChangedActions(self._project, compared, guards, AppliedActions(self._ledger, self._stack, mask))
+        moved = actions.moved()
+        dropped = actions.dropped(moved)
+        overview = replace(plan.overview, plays=plays, moved_actions=tuple(moved), dropped_actions=tuple(dropped))
+        return replace(plan, overview=overview)
+
+    def _refuse_protected(self, plan: Plan, replaced: Collection[str]) -> None:
+        """Stop if a task would remove a resource that `prevent_destroy` protects."""
+        entries_of = self._ledger.entries_without_members
+        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else entries_of(scope), self._stack))
+
+
+def _overwrites(call: Call, resource: Resource) -> bool:
+    """Whether `call` changes a line or block, or copies other content over an existing file."""
+    if kind_of(resource.id.kind).is_part:
+        return resource.changes
+    before = resource.before
+    after = resource.after
+    sends_content = "checksum" in call.args  # as `copy` and `template` do
+    return bool(sends_content and before and after and before.get("content") != after.get("content"))
+
+
+class OtherStacks:
+    """Compares `plan`, which is that of `stack`, with the claims of other tasks. It reports through `warn`.
+
+    If another playbook writes other content to a file, the two would undo each other in every run, so the plan warns.
+    """
+
+    def __init__(self, plan: Plan, ledger: Ledger, stack: str, warn: Callable[[Diagnostic], None]) -> None:
+        self._plan = plan
+        self._ledger = ledger
+        self._stack = stack
+        self._report = warn
+        self._warn = cache(self._warning)  # once for all hosts
+
+    def _warning(self, code: str, message: str, hint: str) -> None:
+        self._report(Diagnostic(code, message, help=hint, severity=Severity.WARNING))
+
+    def warn_of_conflicts(self) -> None:
+        """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""
+        for step, entry in self._overwritten():
+            contents = contents_by_stack(entry, self._ledger.arguments)
+            # If both wrote the same content last time, they probably share a role that has changed since.
+            our_content = contents.pop(self._stack, None)
+            for stack, content in contents.items():
+                if content == our_content:
+                    continue
+                what = "a file" if entry.key.kind == "path" else "a line or block of a file"
+                message = f"'{step.name}' overwrites {what} that {stack} writes with different content"
+                hint = "the playbooks overwrite each other's changes; manage the file in only one of them"
+                self._warn("file-of-two-stacks", message, hint)
+
+    def _overwritten(self) -> Iterator[tuple[Step, LedgerEntry]]:
+        """Yield the steps that overwrite a resource which another stack claims, each with its entry."""
+        steps = self._overwriting_steps()
+        entries = self._ledger.find(list(steps)) if steps else {}
+        # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
+        unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
+        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}, Entries.WITHOUT_MEMBERS):
+            entries |= {key: entry for key, entry in view.entries_without_members(scope).items() if key in steps}
+        for key, entry in entries.items():
+            if any(claim.stack != self._stack for claim in entry.claims):
+                yield from ((step, entry) for step in steps[key].values())
+
+    def _overwriting_steps(self) -> Mapping[Key, dict[int, Step]]:
+        """Return the steps that overwrite each resource. Hosts share equal steps, so `id()` keeps each only once."""
+        steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
+        for name, host in self._plan.hosts.items():
+            for step in host.steps:
+                for call in step.calls:
+                    for resource in call.resources:
+                        if _overwrites(call, resource):
+                            steps[key_of(name, step, resource)][id(step)] = step
+        return steps
+
+
+def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict[str, set[Key]]:
+    """Return the existing resources of `stack` that each address names. Raises OptionsError if one names none.
+
+    `--replace` takes a ledger key, like `web1:path:/etc/motd`, or a task's name, id or address. It is resolved before
+    planning, so that a typo is an error at once. After planning, a request that no step has met gets a warning.
+    """
+    keys = {address: set["Key"]() for address in addresses}
+    forms = {address: spellings(address, ledger.codec.item_digest) for address in addresses}
+    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
+    for entry in entries:
+        # The claims of this playbook's tasks that name the resource, and want it to exist.
+        claims = [claim for claim in entry.claims if claim.stack == stack and claim.present and not claim.implied]
+        if not claims:
+            continue
+        for address in addresses:
+            names_claim = any(_names_claim(form, claim) for form in forms[address] for claim in claims)
+            if names_claim or matches(entry, forms[address]):
+                keys[address].add(entry.key)
+    for address in addresses:
+        if not keys[address]:
+            message = f"--replace '{address}' matches no resource managed by {stack}"
+            hint = "specify a task's name or address, or a key from `pyplay ledger list`, such as web1:path:/etc/motd"
+            raise OptionsError.of("no-entry", message, help=hint)
+    return keys
+
+
+def _names_claim(address: str, claim: Claim) -> bool:
+    """Whether `address` is the name, id or address of the claim's task or loop item, or some of its segments."""
+    if address == claim.name:
+        return True
+    stable = stable_address(claim.address)  # without the loop items of includes
+    wholes = (claim.address, claim.address + claim.item, stable, stable + claim.item)
+    return any(Address(whole).has_steps(address) or Address(whole).has_steps(f"id:{address}") for whole in wholes)
+
+
+def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnostic]:
+    """Yield a warning for each address of which `plan` replaces nothing."""
+    replaced = {key_of(host, step, resource) for host, step, _ in plan.replacements for resource in step.managed}
+    unmet = [address for address in keys if keys[address].isdisjoint(replaced)]
+    for address in unmet:
+        hint = "the resource no longer exists, or its task is skipped, not selected, or known only after apply"
+        yield Diagnostic("not-replaced", f"--replace '{address}' has no effect", help=hint, severity=Severity.WARNING)

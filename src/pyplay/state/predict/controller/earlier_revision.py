@@ -1,0 +1,105 @@
+"""Open a stored revision in a forked process, so that a prune can plan it (see `removal.orphans.experiment`).
+
+The process has no terminal to ask or write on, and the plugins and settings that it loads end with it. It logs in to
+hosts with the options and passwords of the current command.
+"""
+
+from __future__ import annotations
+
+import os
+import pickle
+import signal
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.config.settings import load_settings
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import fork
+from pyplay.base.source import inputs
+from pyplay.language.inventory.patterns import HostNames
+from pyplay.ledger.revisions import load_revision
+from pyplay.run.opening import open_quietly
+from pyplay.run.request import Caller
+from pyplay.state.plan.model.snapshot import LISTING, STAT, Failure, records_of
+from pyplay.state.plan.snapshot.revision import Revision, RevisionRecorder
+from pyplay.state.recording.controller.opening import open_ledger
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+
+
+_STATE = ".pyplay"  # the first apply creates this directory
+_OPTIONS_OF_REVISION = ("playbooks", "inventory", "extra_vars", "module_path", "become", "become_user", "become_method")
+
+
+def with_revision[T](
+    project: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
+) -> T | None:
+    """Return what `work` makes of the revision `name`, as if that were checked out at `root`, limited to `hosts`.
+
+    Return None if the revision is what `project` has, or cannot be read, or if `work` fails.
+    """
+    reader, writer = os.pipe()
+    if (pid := fork()) == 0:
+        try:
+            null = os.open(os.devnull, os.O_RDWR)
+            for descriptor in range(3):
+                os.dup2(null, descriptor)
+            result = None
+            with suppress(Exception):  # an old revision may fail in any way, as when its vault password has changed
+                result = _run(project, root, name, hosts, work)
+            with os.fdopen(writer, "wb") as pipe:
+                pickle.dump(result, pipe)
+        finally:
+            os._exit(0)
+    os.close(writer)
+    try:
+        with os.fdopen(reader, "rb") as pipe:
+            return pickle.load(pipe)  # noqa: S301  # our own process has written it
+    except EOFError, pickle.UnpicklingError:  # it was killed
+        return None
+    except BaseException:
+        os.kill(pid, signal.SIGTERM)
+        raise
+    finally:
+        os.waitpid(pid, 0)
+
+
+def _run[T](
+    current: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
+) -> T | None:
+    ledger = open_ledger(current)  # the parent's connection cannot be shared
+    stored = load_revision(ledger, name)
+    revision = stored and Revision.unpacked(stored).moved_to(root)
+    if not revision or _is_current(revision, current.request.options()):
+        return None
+    os.chdir(revision.snapshot.directory)
+    options = {option: revision.options[option] for option in _OPTIONS_OF_REVISION}
+    request = replace(current.request, **options, limit=HostNames(",".join(hosts)), flush_cache=False, verbose=0)
+    reads = RevisionRecorder(revision.snapshot)
+    reads.use_vault(current.vault)
+    with reads.installed():
+        settings = load_settings(inputs.environ(), inputs.getcwd()).changed(log_path=None)
+        project, console = open_quietly(request, Caller(settings=settings), earlier=current)
+        project.playbooks = project.load_plays()
+        return work(project, console, ledger)
+
+
+def _is_current(revision: Revision, options: dict[str, Any]) -> bool:
+    """Whether a plan with `options` reads what `revision` has, and finds no file that has been added since."""
+    records = revision.snapshot.all_records()
+    absent = (path for path, status in records_of(records, STAT) if isinstance(status, Failure))
+    listings = ((path, names) for path, names in records_of(records, LISTING) if not isinstance(names, Failure))
+    with suppress(OSError):
+        return (
+            revision.is_checked_out(options)
+            and list(options["inventory"]) == list(revision.options["inventory"])
+            and not any(Path(path).exists() for path in absent if _STATE not in Path(path).parts)
+            and all(set(os.listdir(path)) - {_STATE} <= set(names) for path, names in listings)  # noqa: PTH208
+        )
+    return False

@@ -1,0 +1,144 @@
+"""In the controller, find out what decides whether a planned task runs: the configuration, or the state of the hosts.
+
+    - stat: {path: /etc/cluster_ready}
+      register: ready
+    - command: bootstrap            # guarded by state: it runs only until the cluster is ready
+      when: not ready.stat.exists
+    - command: drain                # not guarded: it runs in every apply, unless somebody changes the variable
+      when: has_balancer
+
+A guarded task that is skipped has done its work, so a plan does not report it as dropped (see `changed_actions`). A
+guarded task that runs is not routine, so a plan lists it (see `unchanged_actions`).
+
+The evidence is what each condition and loop really read (see `recording.worker.task_reads`). An *observed* variable is
+a registered result, a fact that a module other than `setup` returns, or a variable that is derived from one of those.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.source import read_log
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.resume.journal import names_set_by
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.traits import PLAY_HOSTS
+from pyplay.state.recording.worker.attachments import reads_of
+from pyplay.tasks.includes import INCLUDES
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Sequence
+
+    from pyplay.base.source.read_log import Read
+    from pyplay.language.playbook.model import Task
+    from pyplay.state.plan.model.steps import Step
+    from pyplay.tasks.contract.messages import TaskResult
+
+_ALL_HOSTS = ""
+_PLAY_HOSTS = PLAY_HOSTS | {"ansible_play_hosts_all"}
+_OWN_NAMES = frozenset({"inventory_hostname", "inventory_hostname_short"})
+
+
+class Guard(NamedTuple):
+    """What the conditions and the loop of a task, and of the includes around it, depend on.
+
+    Attributes:
+        reads_state: They read an observed variable.
+        follows_change: A change in this plan may affect such a variable.
+        reads_own_name: They read the name of the host, and so may select one.
+        reads_play_hosts: They depend on which hosts take part, as `run_once` does. `--limit` changes that.
+    """
+
+    reads_state: bool = False
+    follows_change: bool = False
+    reads_own_name: bool = False
+    reads_play_hosts: bool = False
+
+    def joined(self, other: Guard) -> Guard:
+        """Return the guard of a task that depends on this guard and on `other`."""
+        return Guard(*(first or second for first, second in zip(self, other, strict=True)))
+
+
+_NO_GUARD = Guard()
+
+
+class Guards:
+    """Follows the results of a plan. On the `owing` hosts, a change of an earlier run has yet to take effect.
+
+    Attributes:
+        by_host: For each host, the guard of each task that was evaluated there, by the task's stable address.
+    """
+
+    def __init__(self, owing: Collection[str]) -> None:
+        self.by_host: defaultdict[str, dict[str, Guard]] = defaultdict(dict)
+        self._changed_hosts = set(owing)  # the hosts on which a resource has changed so far
+        self._owing = owing
+        # By observed variable, the hosts on which a change may affect it. `ansible_local` comes from `facts.d`.
+        self._observed: dict[str, set[str]] = {"local": set()}
+        self._includes: defaultdict[str, dict[str, Guard]] = defaultdict(dict)  # by host and stable address
+
+    def guard_of(self, task: Task, result: TaskResult) -> Guard:
+        """Return the guard of `task` on the host of `result`."""
+        reads = reads_of(result)
+        deciding = [read for _, read in reads.conditions]
+        if task.loop is not None or task.kind in INCLUDES:
+            deciding += reads.deciding
+        guard = self._guard_from(deciding, result.host)
+        if task.run_once:
+            guard = guard._replace(reads_play_hosts=True)
+        includes = self._includes.get(result.host)
+        if includes and (include := Address(stable_address(task.address)).parent.nearest(includes)):
+            return guard.joined(includes[include])
+        return guard
+
+    def add(self, task: Task, result: TaskResult, guard: Guard, steps: Sequence[Step]) -> None:
+        """Record the `guard` and `steps` of `result`, and the observed variables that it sets."""
+        host = result.host
+        address = stable_address(task.address)
+        evaluated = self.by_host[host]
+        evaluated[address] = guard.joined(evaluated[address]) if address in evaluated else guard
+        if task.kind in INCLUDES and guard != _NO_GUARD:
+            self._includes[host][address] = guard
+
+        traits = traits_of(task.resolved_action)
+        if traits.is_set_fact:
+            derived = guard.joined(self._guard_from(reads_of(result).deciding, host))
+            if derived.reads_state:  # even if it is skipped, since its variables then keep their defaults
+                self._observe(task, result, {*names_set_by(result), *task.args}, is_affected=derived.follows_change)
+        elif task.register or not (traits.gathers_facts or traits.is_include_vars):
+            # The plan knows the result of a settled read, so no earlier change affects it.
+            may_differ = host in self._changed_hosts and any(not step.settled or step.harmless for step in steps)
+            is_affected = may_differ or host in self._owing or any(step.is_new for step in steps)
+            names = names_set_by(result) if not traits.gathers_facts else {str(task.register)}
+            self._observe(task, result, names, is_affected=is_affected)
+        if any(step.verdict is Verdict.CHANGE and step.is_new for step in steps):
+            self._changed_hosts.add(host)
+
+    def _observe(self, task: Task, result: TaskResult, names: Iterable[str], *, is_affected: bool) -> None:
+        for name in names:
+            affected = self._observed.setdefault(_short(name), set())
+            owner = _ALL_HOSTS if task.run_once or task.delegate_facts else result.host
+            if is_affected:
+                affected.add(owner)
+            else:
+                affected.discard(owner)
+
+    def _guard_from(self, reads: Collection[Read], host: str) -> Guard:
+        if not reads:
+            return _NO_GUARD
+        names = {read.name for read in reads if read.kind == read_log.VARIABLE}
+        hosts = {_ALL_HOSTS, host, *(read.name for read in reads if read.kind == read_log.HOST)}
+        observed = [self._observed[name] for name in map(_short, names) if name in self._observed]
+        return Guard(
+            reads_state=bool(observed) or any(read.kind == read_log.STATE for read in reads),
+            follows_change=any(not hosts.isdisjoint(affected) for affected in observed),
+            reads_own_name=not _OWN_NAMES.isdisjoint(names),
+            reads_play_hosts=not _PLAY_HOSTS.isdisjoint(names),
+        )
+
+
+def _short(name: str) -> str:
+    """Return the same name for all spellings of a fact, such as `ansible_local` and `ansible_facts.local`."""
+    return name.removeprefix("ansible_facts.").removeprefix("ansible_")

@@ -1,0 +1,215 @@
+"""For `--skip-unchanged`, follow a plan, and find out what the other hosts need of each host.
+
+A skipped host stays in its batches, but is not contacted. Each of its tasks is one of these:
+
+- *Replayed*: it sets variables or includes tasks, and the plan knows its result. The apply takes that from the plan.
+- *Shared*: it runs on this host on behalf of others, as with `run_once`. It runs if one of those hosts does.
+- Skipped. The variables that it would set are *lost*, and so are those that other tasks compute from them.
+
+A host that reads a lost variable needs the host that sets it to run all its tasks.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple, cast
+
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import Address
+from pyplay.language.templating.unknowns.value import unknown_in
+from pyplay.language.variables.read_watch import ALL_NAMES
+from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.scheduler.meta import BATCH_ACTIONS
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.recording.worker.attachments import NO_VARIABLE_READS, steps_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from pyplay.base.diagnostics.errors import AuthorError
+    from pyplay.language.playbook.model import Task
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.state.predict.controller.guards import Guards
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class Need(NamedTuple):
+    """If one of the hosts `of` runs, `host` must run all its tasks. `reason` completes "web1 runs because …"."""
+
+    of: Collection[str]
+    host: str
+    reason: str
+
+
+class Share(NamedTuple):
+    """A task that a host runs on behalf of the hosts `of`. One that `is_separable` can run without its other tasks."""
+
+    of: frozenset[str]
+    label: str
+    is_separable: bool
+
+
+class _Lost(NamedTuple):
+    """A variable's value exists only if `needed` runs, and may change if one of `sources` does."""
+
+    needed: str
+    sources: frozenset[str]
+
+
+class HostTasks:
+    """What is known of the tasks of one host.
+
+    Attributes:
+        replayed: The addresses of the tasks that can be replayed.
+        shared: The tasks that it runs for others, by address.
+        lost: The variables that are lost at this point of the plan.
+        ever_lost: The names of those that are lost at any point.
+        read_by_others: The names that other hosts have read through `hostvars`.
+        lost_includes: By how the addresses of their tasks begin, the `_Lost.sources` of the includes that are skipped.
+    """
+
+    def __init__(self) -> None:
+        self.replayed: set[str] = set()
+        self.shared: dict[str, Share] = {}
+        self.lost: dict[str, _Lost] = {}
+        self.ever_lost: set[str] = set()
+        self.read_by_others: set[str] = set()
+        self.lost_includes: dict[str, frozenset[str]] = {}
+
+
+class HostDependencies(ForwardingObserver):
+    """Collects the `hosts` and their `needs`. `observer` keeps `guards` up to date."""
+
+    _batch: Batch
+
+    def __init__(self, observer: Observer, guards: Guards) -> None:
+        super().__init__(observer)
+        self._guards = guards
+        self.hosts: defaultdict[str, HostTasks] = defaultdict(HostTasks)
+        self.needs: list[Need] = []
+        self._batch_hosts = self._all_hosts = frozenset[str]()
+        # By address, the actions whose condition reads the host's name, for each host that runs them.
+        self._selected: defaultdict[str, dict[str, Share]] = defaultdict(dict)
+
+    def batch_made(self, batch: object) -> None:
+        """Note the hosts of `batch`."""
+        self._batch = cast("Batch", batch)
+        self._batch_hosts = frozenset(self._batch.hosts)
+        self._all_hosts = self._all_hosts or frozenset(self._batch.context.inventory.hosts) | {"localhost"}
+        super().batch_made(batch)
+
+    def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
+        """Share the actions for which a condition has selected one host of the play, or one of each batch.
+
+        An example is `when: inventory_hostname == groups.web[0]`.
+        """
+        for address, shares in self._selected.items():
+            is_once_per_batch = len({share.of for share in shares.values()}) == len(shares)
+            for host, share in shares.items() if is_once_per_batch else ():
+                of = frozenset(self._batch.play_hosts) if len(shares) == 1 else share.of
+                self.hosts[host].shared[address] = share._replace(of=of)
+        self._selected.clear()
+        super().play_ended(failed, unreachable)
+
+    def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Replay the meta task on the hosts where it is certain to act."""
+        certain = super().filter_meta_hosts(iterator, task, hosts)
+        for host in certain:
+            self.hosts[host].replayed.add(task.address)
+        for host in set(hosts).difference(certain):
+            self._note_undecided(task, host)
+        return certain
+
+    def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
+        """Note a task whose keyword is unknown."""
+        self._note_undecided(task, host)
+        return super().defers_task(iterator, task, host, error)
+
+    def _note_undecided(self, task: Task, host: str) -> None:
+        if task.run_once or str(task.args.get("_raw_params")).strip() in BATCH_ACTIONS:
+            self.hosts[host].shared[task.address] = Share(self._batch_hosts, str(task.label), is_separable=False)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Find out how `task` would be treated if the host of `result` were skipped."""
+        is_guarded = iterator.state(result.host).guarded
+        super().result_received(iterator, task, result)
+        host, own, steps = result.host, self.hosts[result.host], steps_of(result)
+        traits = traits_of(task.resolved_action)
+        sources = self._lost_sources(task, result)
+        if sources and any(step.outlook.assumed and not step.standing for step in steps):
+            self.needs.append(Need(sources, host, f"its task '{task.label}' uses a result of another host"))
+
+        # A handler, a `rescue` or the task that reverses a change would be skipped with the rest of the host.
+        leads_to_more = is_guarded or bool(task.notify) or any(step.verdict is Verdict.CHANGE for step in steps)
+        is_separable = not (sources or leads_to_more or any(step.is_uncertain for step in steps))
+        is_once = bool(task.run_once) or traits.once_per_batch
+        is_known = not sources and _is_known(result)
+        if is_once or (traits.gathers_facts and not is_known):
+            # Facts that a skipped command might have changed are not in the plan, and so are gathered again.
+            readers = self._batch_hosts if is_once else self._all_hosts
+            own.shared[task.address] = Share(readers, str(task.label), is_separable)
+        elif self._is_selected(task, result):
+            self._selected[task.address][host] = Share(self._batch_hosts, str(task.label), is_separable)
+
+        if is_known and (result.includes or result.add_hosts or result.add_groups or any(_variables_of(result))):
+            own.replayed.add(task.address)
+        elif result.includes:
+            own.lost_includes[Address(task.address).prefix] = sources | {host}
+        if not traits.gathers_facts:
+            self._note_variables(result, None if is_known else sources, is_once=is_once)
+
+    def _is_selected(self, task: Task, result: TaskResult) -> bool:
+        is_action = any(step.verdict in (Verdict.ACTION, Verdict.UNDECIDED) for step in steps_of(result))
+        return is_action and self._guards.guard_of(task, result).reads_own_name
+
+    def _lost_sources(self, task: Task, result: TaskResult) -> frozenset[str]:
+        """Return the `_Lost.sources` of what `task` has read, and note what its host therefore needs."""
+        host = result.host
+        reads = result.attachments.variable_reads if result.attachments else NO_VARIABLE_READS
+        includes = self.hosts[host].lost_includes
+        sources = set[str]().union(*(includes[start] for start in includes if task.address.startswith(start)))
+        for owner, names in ((host, reads.own_names), *((each, reads.other_names) for each in reads.other_hosts)):
+            tasks = self.hosts[owner]
+            if owner != host:
+                tasks.read_by_others |= names
+            for name in tasks.lost.keys() if ALL_NAMES in names else tasks.lost.keys() & names:
+                needed, its_sources = tasks.lost[name]
+                sources |= its_sources
+                if needed != host:
+                    self.needs.append(Need((host,), needed, f"{host} reads its variable `{name}` in '{task.label}'"))
+        return frozenset(sources)
+
+    def _note_variables(self, result: TaskResult, sources: frozenset[str] | None, *, is_once: bool) -> None:
+        """Note the variables that `result` sets. Unless `sources` is None, they are lost."""
+        for owner, variables in _variables_of(result):
+            for each in self._batch_hosts if is_once and owner == result.host else (owner,):
+                tasks = self.hosts[each]
+                if sources is None:
+                    tasks.lost = {name: lost for name, lost in tasks.lost.items() if name not in variables}
+                    continue
+                # A shared task runs as soon as any host of its batch does.
+                lost = _Lost(each, sources | self._batch_hosts) if is_once else _Lost(result.host, sources | {owner})
+                tasks.lost.update(dict.fromkeys(variables, lost))
+                tasks.ever_lost.update(variables)
+
+
+def _variables_of(result: TaskResult) -> Iterator[tuple[str, Mapping[str, object]]]:
+    """Yield each host for which `result` sets variables, with their values by the names that templates use."""
+    if registered := result.register_vars or (result.register and {result.register: result.result}):
+        yield result.host, registered
+    for layer, by_host in result.store.items():
+        for host, variables in by_host.items():
+            # Any module call may report the interpreter.
+            kept = {name: value for name, value in variables.items() if not name.startswith("discovered_")}
+            if layer == "facts" and kept:
+                kept |= {f"ansible_{name}": value for name, value in kept.items()} | {"ansible_facts": None}
+            if kept:
+                yield host, kept
+
+
+def _is_known(result: TaskResult) -> bool:
+    """Whether the plan has all that is needed to replay `result`."""
+    has_answers = all(step.answer is not None or step.result is not None for step in steps_of(result))
+    return has_answers and all(unknown_in(variables) is None for _, variables in _variables_of(result))

@@ -1,0 +1,150 @@
+"""For `--skip-unchanged`, choose the hosts on which an apply would only repeat the last one, and skip them in the plan.
+
+Every host has been planned in full, so the choice rests on what the hosts have reported. A skipped host keeps only the
+steps that other hosts need (see `host_dependencies`).
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.history.queries import newest_regular_or_failed
+from pyplay.language.playbook.addresses import Address
+from pyplay.language.variables.read_watch import ALL_NAMES
+from pyplay.ledger.runs import read_runs
+from pyplay.ledger.selection import Entries
+from pyplay.run.stack_names import playbook_name
+from pyplay.state.plan.model.basis import planned_hosts
+from pyplay.state.plan.model.reports import reports_of
+from pyplay.state.plan.model.steps import Skipped, Verdict
+from pyplay.state.predict.controller.host_dependencies import Need
+from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.recording.controller.sources import sources_digest
+from pyplay.state.recording.worker.known_claims import KnownClaims
+from pyplay.state.recording.worker.round_reads import RoundReads
+from pyplay.state.recording.worker.seen_machines import SeenMachines
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator
+
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.overview import PlannedPlay
+    from pyplay.state.plan.model.steps import Basis, HostPlan, Plan, Step
+    from pyplay.state.predict.controller.host_dependencies import HostDependencies, HostTasks
+
+
+def without_unchanged(
+    project: Project, ledger: Ledger, plan: Plan, basis: Basis, dependencies: HostDependencies
+) -> Plan:
+    """Return `plan` with its unchanged hosts skipped. Raises LedgerError."""
+    if plan.undecided_plays:  # any host may get further tasks
+        return plan
+    planned = {name for name, _ in planned_hosts(plan)}
+    idle = planned.difference(basis.void, plan.unreached, _hosts_with_work(plan))
+    reasons = dict.fromkeys(idle - _applied_hosts(project, ledger, basis.stack), "the last run was no successful apply")
+    reasons |= _undecided_tasks(plan, idle - reasons.keys())
+    reasons |= _unrecorded_tasks(ledger, plan, basis, sorted(idle - reasons.keys()))
+    unchanged = idle - reasons.keys()
+    reasons |= _needed_hosts(planned - unchanged, unchanged, dependencies)
+    skipped = idle - reasons.keys()
+    running = planned - skipped
+    hosts = {name: _skipped(plan.hosts[name], dependencies.hosts[name], running) for name in skipped}
+    plan = replace(plan, hosts={**plan.hosts, **hosts})
+    plays = tuple(_without_hosts(play, plan, skipped) for play in plan.overview.plays)
+    return replace(plan, overview=replace(plan.overview, plays=plays, unskipped_hosts=dict(sorted(reasons.items()))))
+
+
+def _applied_hosts(project: Project, ledger: Ledger, stack: str) -> set[str]:
+    """Return the hosts whose last apply has succeeded, and is the last run of the stack there."""
+    completed: dict[str, str] = {}  # by host, the name of that apply
+    for run in runs_by_stack(ledger).get(stack, ()):
+        # A rollback holds some tasks back, and an apply of a playset does not record its outcome.
+        is_evidence = run.operation == "apply" and run.ended and (run.succeeded or run.incomplete)
+        completed |= dict.fromkeys(run.seen, run.name if is_evidence and not run.rolls_back_to else "")
+        for hosts in (run.incomplete, *run.unfinished.values()):
+            completed |= dict.fromkeys(hosts, "")
+    reverting = (run.name for run in read_runs(ledger) if run.stack == stack and run.operation in ("undo", "destroy"))
+    last_revert = max(reverting, default="")
+    playbooks = [playbook_name(project, path) for path in project.request.playbooks]
+    others = newest_regular_or_failed(playbooks, project.run_id)
+    return {host for host, run in completed.items() if run > max(last_revert, others.get(host, ""))}
+
+
+def _hosts_with_work(plan: Plan) -> Iterator[str]:
+    """Yield the hosts with something new, pending or to be pruned, and the machines that new steps run on."""
+    for name, host in planned_hosts(plan):
+        for step in filter(_is_work, host.steps):
+            yield from (name, step.scope, step.delegate)
+    yield from plan.pending_handlers
+    yield from (host for host, pending in plan.pending_work.items() if pending)
+    yield from (action.host for action in plan.overview.dropped_actions)
+    if plan.orphans.prunes:
+        yield from (each.claim.host for each in plan.orphans.removals if each.stops_managing and not each.is_left_again)
+
+
+def _is_work(step: Step) -> bool:
+    if step.replacement or step.open_ended or step.on_device:
+        return True
+    return step.is_new and not step.is_expected_idle
+
+
+def _undecided_tasks(plan: Plan, hosts: Iterable[str]) -> dict[str, str]:
+    """Return the `hosts` on which only the apply can tell whether some task has work, with the reason."""
+    return {
+        host: f"only the apply can tell whether '{step.name}' has work"
+        for host in hosts
+        for step in reversed(plan.hosts[host].steps)
+        if step.verdict is Verdict.UNDECIDED and step.counts_as_work and step.outlook.expected is None
+    }
+
+
+def _unrecorded_tasks(ledger: Ledger, plan: Plan, basis: Basis, hosts: list[str]) -> dict[str, str]:
+    """Return the `hosts` for one of whose tasks the ledger has other arguments or another state, with the reason."""
+    reads = RoundReads(ledger, Entries.WITHOUT_MEMBERS)
+    reads.begin(hosts)
+    claims = KnownClaims(reads, basis.stack, SeenMachines(reads, records=False))
+    sources = sources_digest(basis.sources or ())
+    reasons: dict[str, str] = {}
+    for host in hosts:
+        by_claim: defaultdict[object, list[Report]] = defaultdict(list)  # loop items may share one claim
+        for step in plan.hosts[host].steps:
+            if step.verdict is Verdict.NONE and not step.standing:
+                for report in reports_of(basis.stack, host, step, ledger.codec, sources=sources, with_blobs=False):
+                    by_claim[report.key, report.claim.claimant].append(report)
+        if reports := next((each for each in by_claim.values() if not any(map(claims.has_claim, each))), None):
+            reasons[host] = f"the task '{reports[0].claim.name}' or its resource differs from the last apply"
+    return reasons
+
+
+def _needed_hosts(running: set[str], unchanged: Collection[str], dependencies: HostDependencies) -> dict[str, str]:
+    """Return the `unchanged` hosts that must run because the `running` ones do, each with the reason."""
+    needs = list(dependencies.needs)
+    for host in sorted(unchanged):
+        shares = (share for share in dependencies.hosts[host].shared.values() if not share.is_separable)
+        needs += (Need(share.of, host, f"it runs '{share.label}' for other hosts") for share in shares)
+    reasons: dict[str, str] = {}
+    added = running
+    while added:
+        due = [need for need in needs if need.host in unchanged and not added.isdisjoint(need.of)]
+        added = {need.host for need in due} - reasons.keys()
+        reasons = {need.host: need.reason for need in reversed(due)} | reasons
+    return reasons
+
+
+def _skipped(host: HostPlan, tasks: HostTasks, running: set[str]) -> HostPlan:
+    shared = frozenset(address for address, share in tasks.shared.items() if not running.isdisjoint(share.of))
+    unread = () if ALL_NAMES in tasks.read_by_others else tasks.ever_lost - tasks.read_by_others
+    skipped = Skipped(
+        steps=host.steps, shared=shared, replayed=frozenset(tasks.replayed), lost=frozenset(map(str.__str__, unread))
+    )
+    return replace(host, steps=tuple(step for step in host.steps if step.address in shared), skipped=skipped)
+
+
+def _without_hosts(play: PlannedPlay, plan: Plan, skipped: Collection[str]) -> PlannedPlay:
+    steps: Iterable[Step] = (step for host in plan.hosts.values() for step in host.steps if step.counts_as_work)
+    has_work = play.has_work and any(Address(step.address).is_inside(play.rollout.play) for step in steps)
+    return play._replace(has_work=has_work, skipped=frozenset(skipped))

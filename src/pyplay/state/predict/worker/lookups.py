@@ -1,0 +1,266 @@
+"""Lookups, filters and tests during planning.
+
+A result is unknown until the plan is applied in three cases: one of a lookup's terms is unknown, an earlier task may
+write a file that the function reads, or a lookup fails for what an earlier task may provide. A plugin may read any
+file. For results that the plan relies on, and that the apply checks, see `plan.snapshot.observations`.
+
+Say that a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has not
+fetched it, so the lookup fails or returns the old key. That outcome is not stored in the snapshot, so the apply reads
+again. Only a preview may use the outcome. In any other evaluation, `Unknown.refuse` raises an error that marks the
+value as unknown.
+
+A function's `call.effects` says what it `reads`, and whether it `acts`, that is, may wait or have side effects. For a
+plugin that may read anything, an audit hook notes the files that it opens (`_noting_likely_reads`).
+"""
+
+from __future__ import annotations
+
+import inspect
+import os
+import sys
+from contextlib import contextmanager, nullcontext
+from contextvars import ContextVar
+from functools import cache, partial
+from typing import TYPE_CHECKING, Any
+
+from jinja2 import UndefinedError
+
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_list
+from pyplay.language.templating.effects import UNDECLARED, Reads
+from pyplay.language.templating.marks import TASK_STATE
+from pyplay.language.templating.own_variables import IS_FOR_OPTION
+from pyplay.language.templating.read_hook import read_plainly
+from pyplay.language.templating.unknowns.present import Flaw, Present, assume, is_preview
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.state.plan.snapshot.observations import LOOKUP_WRITES, asks_outside, is_observation, read_again
+from pyplay.state.plan.snapshot.replay_keys import CURRENT, NESTED, during, key_of
+from pyplay.state.predict.worker.controller_files import ControllerFiles, Writer
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+
+    from pyplay.language.templating.environment import TemplateEnvironment
+    from pyplay.language.templating.read_hook import Call
+    from pyplay.state.predict.worker.forecast_log import ForecastLog
+
+
+_PROGRAM_EVENTS = frozenset({"os.fork", "os.posix_spawn", "os.system", "subprocess.Popen"})
+_LISTING_EVENTS = frozenset({"os.listdir", "os.scandir"})
+_EVENTS = _PROGRAM_EVENTS | _LISTING_EVENTS | {"open", "sqlite3.connect"}
+_NAMES: ContextVar[set[str] | None] = ContextVar("opened_files", default=None)
+
+
+class _Provisional(Exception):  # noqa: N818  # no error
+    """The outcome that a call has now, before `writer` has run. It is raised so that the plan does not record it."""
+
+    def __init__(self, writer: Writer, value: Any = None, error: Exception | None = None) -> None:
+        self.writer = writer
+        self.value = value
+        self.error = error
+
+    def result(self) -> Any:
+        if self.error is not None:
+            raise self.error
+        return self.value
+
+
+@contextmanager
+def planned_in_scheduler(environment: TemplateEnvironment, journal: ForecastLog) -> Generator[None]:
+    """During the block, the controller's own reads, as for `hosts` and `vars_files`, take `journal` into account."""
+
+    def read(call: Call, compute: Callable[[], Any]) -> Any:
+        journal.refresh()
+        return planned_result(call, compute, journal, has_preview=False)
+
+    before = environment.reader
+    environment.reader = read
+    try:
+        yield
+    finally:
+        environment.reader = before
+
+
+def planned_result(call: Call, compute: Callable[[], Any], journal: ForecastLog, *, has_preview: bool = True) -> Any:
+    """Return the result of `call`. Raises UnknownUseError if only the apply can know it.
+
+    A caller that has no preview gets the present value, unless the plan lists a change that affects it.
+    """
+    if call.kind == "lookup":
+        _require_known_terms(call)
+    files = ControllerFiles(journal)
+    result = _result_after(files, call, partial(journal.outside_calls.lookup, call, compute), has_preview=has_preview)
+    if files.earlier_work and is_observation(call):
+        read_again(call)
+    return result
+
+
+def _result_after(files: ControllerFiles, call: Call, compute: Callable[[], Any], *, has_preview: bool) -> Any:
+    may_read_written = call.effects.may_read_files and files.any_writer() is not None
+    if not (may_read_written or _writes_files(call) or (files.earlier_work and asks_outside(call))):
+        return read_plainly(call, compute)
+    is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
+    # A preview makes no call that may have side effects, so it needs the outcome of the item's own evaluation.
+    earlier = _outcomes_in_task(call)
+    if not (earlier and is_preview()):
+        try:
+            return _read_anew(call, partial(_compute_if_final, call, compute, files, is_for_plugin=is_for_plugin))
+        except _Provisional as raised:
+            earlier.append(raised)
+    outcome = earlier[-1]
+    # `Flaw.NONE`: an earlier task may write the file, but the plan lists no change that affects it.
+    if not has_preview and outcome.error is None and outcome.writer.flaw is Flaw.NONE:
+        return outcome.value
+    if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.flaw)):
+        return outcome.result()
+    reason = f"the result of the {call.kind} '{short_name(call.name)}', which '{outcome.writer.task}' may change"
+    return Unknown(reason if outcome.error is None else f"{reason}; currently: {outcome.error}").refuse()
+
+
+def _writes_files(call: Call) -> bool:
+    """Whether `call` may create the file that it reads, as the lookup `password` does."""
+    return call.effects.acts and call.effects.reads is Reads.FILES
+
+
+def _read_anew(call: Call, compute: Callable[[], Any]) -> Any:
+    """Like `read_plainly`, but do not rely on what a handler has recorded at an earlier flush."""
+    fresh: list[Any] = []
+
+    def compute_fresh() -> Any:
+        fresh.append(compute())
+        return fresh[0]
+
+    result = read_plainly(call, compute_fresh)
+    if fresh or is_preview():
+        return result
+    read_again(call)
+    return compute()
+
+
+def _require_known_terms(call: Call) -> None:
+    terms, _options = call.arguments
+    if call.effects.passes_unknowns and is_list(terms):  # only a term that may be a list hides the number of items
+        unknown = next((term for term in terms if isinstance(term, Unknown) and term.members is None), None)
+    else:
+        unknown = unknown_in(call.arguments)
+    if unknown is not None:
+        unknown.refuse()
+
+
+def _outcomes_in_task(call: Call) -> list[_Provisional]:
+    """Return the list in which the current task keeps the outcomes of `call`, if that may have side effects."""
+    state = TASK_STATE.get()
+    if state is None or not call.effects.acts:
+        return []
+    try:
+        return state.setdefault((_Provisional, key_of(call.question)), [])
+    except UndefinedError, ValueError:  # an argument with an undefined value in it, or a cycle
+        return []
+
+
+def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerFiles, *, is_for_plugin: bool) -> Any:
+    """Return `compute()`. Raises _Provisional if an earlier task may change its outcome."""
+    paths = set[str]()
+    noting_reads = _noting_likely_reads(paths, call) if call.effects.reads is Reads.ANYTHING else nullcontext()
+    value = None
+    error = None
+    try:
+        with (
+            inputs.watching_paths(paths.add),
+            noting_reads,
+            during(NESTED if call.effects.is_direct else CURRENT.get()),
+        ):
+            value = compute()
+    except UnknownUseError:
+        raise
+    except Exception as raised:  # noqa: BLE001  # plugin code may raise anything; it is raised again
+        error = raised
+    if call.effects.reads is Reads.ANYTHING:
+        if call.kind != "lookup" and error is None and files.writer_of(paths) is None:  # most filters read nothing
+            read_again(call)
+            return value
+        writer = files.any_writer(paths)
+    elif call.effects.reads is Reads.SOURCES:
+        writer = files.writer_of_sources(paths, has_failed=error is not None)
+    elif _writes_files(call) and paths:
+        writer = _postpone_write(call, paths, files, is_for_plugin=is_for_plugin)
+    else:
+        writer = files.writer_of(paths)
+    if writer is None and error is not None and files.earlier_work and asks_outside(call):
+        writer = Writer(files.earlier_work, Flaw.NONE)  # it may start the server, for example
+    if writer is not None:
+        raise _Provisional(writer, value, error)
+    if error is not None:
+        raise error
+    return value
+
+
+def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_for_plugin: bool) -> Writer | None:
+    """Have the apply repeat `call`, which creates those of `paths` that are missing. Return another writer of them."""
+    name = f"the {short_name(call.name)} lookup"
+    writer = files.writer_of(paths)
+    read_again(call)
+    if missing := [path for path in paths if not inputs.exists(path)]:
+        inputs.constant((LOOKUP_WRITES,), lambda: True)
+        files.add_write(name, missing)
+        if is_for_plugin:  # the apply would use the plugin's saved result, and never get here
+            Unknown(f"a file that {name} creates").refuse()
+    return None if writer is None or writer.task == name else writer
+
+
+def _may_connect_with(call: Call, outcome: _Provisional, files: ControllerFiles) -> bool:
+    """Whether the call is for a variable such as `ansible_host`, and the plan goes on with its present value.
+
+    Without that value, no task of the host could be planned. So it counts as unknown only if a real change on the
+    controller precedes it, and the function has declared what it reads.
+    """
+    may_be_affected = files.has_changes and call.effects is not UNDECLARED
+    return IS_FOR_OPTION.get() and outcome.error is None and not may_be_affected
+
+
+@contextmanager
+def _noting_likely_reads(paths: set[str], call: Call) -> Generator[None]:
+    """Add to `paths` what `call` seems to read during the block, in the form of `inputs.watching_paths`.
+
+    These are the files that it opens, and the paths among its arguments. It may read more, so they decide only what a
+    plan shows. An apply calls the plugin anyway.
+    """
+    _install_hook()
+    args, options = call.arguments
+    arguments: list[object] = [*args, *(options.values() if options else ())]
+    if call.kind == "lookup":  # its terms may be command lines
+        arguments += [word for each in args if isinstance(each, str) for word in each.split()]
+    names = {each.rstrip("/") for each in arguments if isinstance(each, str) and _is_path(each.rstrip("/"))}
+    if call.kind == "lookup" and inputs.view().is_remote:  # it runs on another machine
+        names.add("/")
+    token = _NAMES.set(names)
+    try:
+        yield
+    finally:
+        _NAMES.reset(token)
+        with inputs.watching_paths(paths.add):
+            for name in names:
+                inputs.note_path(name, is_listed=name.endswith("/"))
+
+
+def _is_path(text: str) -> bool:
+    """Whether `text` names a file, or a place for one in a directory that it names too."""
+    return os.path.lexists(text) or os.path.isdir(os.path.dirname(text))  # noqa: PTH112, PTH120  # these never raise
+
+
+@cache
+def _install_hook() -> None:
+    sys.addaudithook(_note_event)
+
+
+def _note_event(event: str, args: tuple[Any, ...]) -> None:
+    if event not in _EVENTS or (names := _NAMES.get()) is None:
+        return
+    frame = inspect.currentframe()
+    if frame and frame.f_back and frame.f_back.f_code.co_filename.startswith("<frozen importlib"):
+        return
+    if event in _PROGRAM_EVENTS:
+        names.add("/")  # a program may read any file
+    elif not isinstance(args[0], int):  # a file descriptor
+        names.add(os.fsdecode(args[0] or os.curdir) + ("/" if event in _LISTING_EVENTS else ""))

@@ -1,0 +1,31 @@
+"""Create the mode of a plan's workers. The zygote calls this function: see `lifecycle.modes`."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.state.recording.worker.ledger_view import LedgerView
+    from pyplay.tasks.run_mode import RunMode
+
+
+def plan_mode(
+    journal: str,
+    ledger_view: LedgerView | None = None,
+    *,
+    only_shown: bool,
+    earlier_results: Mapping[str, str] | None = None,
+) -> RunMode:
+    """Return the mode that makes a plan. With a ledger, it also logs what tasks read, which a prune needs.
+
+    `journal` is the path of the file through which workers share the predicted effects of their tasks. `only_shown`
+    means that the plan will be neither saved nor applied, so the data that only an apply needs is left out.
+    `earlier_results` are for the plan of a revision: see `outside_calls`.
+    """
+    from pyplay.state.predict.worker.plan_mode import PlanMode  # noqa: PLC0415  # only the workers need it
+    from pyplay.state.recording.worker.task_reads import ReadLoggingMode  # noqa: PLC0415
+
+    mode = PlanMode(journal, ledger_view, only_shown=only_shown, earlier_results=earlier_results)
+    return mode if ledger_view is None else ReadLoggingMode(mode)

@@ -1,0 +1,587 @@
+"""Probe one task or loop item: run its action in check mode, and collect the resources that it reports.
+
+The host does not show the effects of the plan's earlier tasks yet, so each call takes along what the forecast says
+about its paths. Say that one task will link `/srv/current` to `/srv/v2`, and the next writes `/srv/current/app.conf`.
+The host is told of the link, and so reports the file that the apply will really write.
+
+A query of the forecast returns the name of the responsible task, or "". Variables called `cause` hold such a name.
+`forecast.first` is the first task that may change anything, and the mark `OPAQUE` means that one may have changed
+everything, as a command may. Where no prediction is possible, `Unknown.refuse()` raises an error that leaves the item
+undecided until the apply. The methods called `defer_…` do that.
+
+Two kinds of item need more than module calls: `synchronize`, which gets a dry run of rsync (`probe_transfer`), and a
+task on a network device (`_run_on_device`). `TemporaryPaths` tracks the links that tasks leave in temporary
+directories.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from contextlib import AbstractContextManager, suppress
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, TemplateError
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.unknowns.environment import FileText
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.state.calls.examine import Finding, Terms, examine
+from pyplay.state.calls.transfers import dry_run, is_transfer
+from pyplay.state.plan.model import traits
+from pyplay.state.plan.model.forecast import (
+    ABSENT,
+    OPAQUE,
+    PROVISIONS,
+    REFRESHED,
+    UNSEEN,
+    Author,
+    Effect,
+    Forecast,
+    first_cause,
+)
+from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
+from pyplay.state.plan.model.steps import CONTROLLER, may_keep_content
+from pyplay.state.plan.model.traits import TEMPORARY_PATH, is_temporary_path
+from pyplay.state.plan.model.values import to_stored
+from pyplay.state.predict.worker.controller_files import ControllerFiles
+from pyplay.state.predict.worker.probes import content_diffs
+from pyplay.state.predict.worker.removed_lines import RemovedLines
+from pyplay.state.predict.worker.simulation import InTurn, in_turn
+from pyplay.state.recording.worker.item_recorder import ItemRecorder, uses_result
+from pyplay.tasks.actions import fetch
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
+from pyplay.tasks.actions.copy import put_content
+from pyplay.tasks.actions.files import Content
+from pyplay.tasks.actions.registry import action_of
+from pyplay.tasks.contract.comparison import COMMANDS, REQUESTS, UNWRITTEN_BACKUP
+from pyplay.tasks.contract.values import variable
+from pyplay.tasks.keywords import flag
+from pyplay.tasks.parts import ActionOptions, RemoteCall, SendCall
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Iterable, Mapping
+
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.plugins.network.device import Device
+    from pyplay.state.plan.model.steps import Transfer
+    from pyplay.state.predict.worker.forecast_log import ForecastLog
+    from pyplay.tasks.remote import TaskRemote
+
+
+_REVERTS = "the reverts"
+_FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
+
+
+class ItemProbe:
+    """Queries the host for the item of `recorder`, without changing it. `PlannedItem` interprets the answer.
+
+    Look-ahead may send the probe before earlier items are planned. The function `turn` takes a loop position, and waits
+    until the items before that position have recorded their effects.
+
+    `journal` has the forecasts of all machines. `routes` holds, by host, the last connection and become options that
+    worked.
+
+    Attributes:
+        is_read_only_run: Whether the real run would do no more than the probe does.
+        writes_to_device: Whether it would send a network device more than reads, whatever the task says of itself.
+        unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
+        has_fact_scripts: Whether the item has gathered facts from scripts, after a task that changes its machine.
+        source_paths: What the action has read on the controller, such as its `src`.
+        readable_files: Whether each file that the item writes is world-readable.
+        unknown_content: Set if the content of the file to write is unknown.
+        transfer: What `synchronize` would send and delete.
+        expected_work: What the item is expected to do to its resources, once the earlier tasks have run.
+    """
+
+    def __init__(
+        self,
+        recorder: ItemRecorder,
+        journal: ForecastLog,
+        turn: Callable[[int], Awaitable[None]],
+        routes: dict[str, object],
+    ) -> None:
+        self.recorder = recorder
+        self.journal = journal
+        self._item = recorder.item
+        self._wait_for_turn = turn
+        self._routes = routes
+        self.is_read_only_run = False
+        self.writes_to_device = False
+        self.unsure = False
+        self.has_fact_scripts = False
+        self.source_paths = set[str]()
+        self.readable_files: dict[str, bool] = {}
+        self.unknown_content: Unknown | None = None
+        self.transfer: Transfer | None = None
+        self.expected_work = InTurn()
+        # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
+        self._own_forecast = Forecast()
+
+    @property
+    def partial_text(self) -> str:
+        """The text of a template whose output is partly known, unless an earlier task may rewrite the template."""
+        is_known_in_part = isinstance(self.unknown_content, FileText) and self.unknown_source() is None
+        return cast("FileText", self.unknown_content).text if is_known_in_part else ""
+
+    @property
+    def forecast(self) -> Forecast:
+        """The predicted effects of the earlier steps on the item's machine."""
+        # While all forecasts are empty, any will do. This avoids `machine`, which has to read variables.
+        return self.journal.forecast(CONTROLLER if self.journal.is_empty else self.machine())
+
+    def machine(self) -> str:
+        """Return the name of the item's machine, and make sure that the journal knows where it is."""
+        machine = self.recorder.machine()
+        if machine != CONTROLLER and not self.journal.is_located(machine):
+            with suppress(AuthorError):
+                item = self._item
+                target_templar = item.context.variables.templar(item.target, item.play, item.task)
+                self.journal.locate(machine, _location(target_templar))
+        return machine
+
+    def in_turn(self, resources: Iterable[Resource]) -> InTurn:
+        """Return what becomes of the probed `resources` after the changes that are expected of earlier items."""
+        return in_turn(resources, self.forecast.expected_changes, Author(self._item.task.address, self._item.host))
+
+    def may_find_upgrades(self, args: ModuleOptions, resources: Iterable[Resource]) -> bool:
+        """Whether the item takes the latest packages from lists that it or an earlier task renews first."""
+        if not traits.upgrades_packages(self._item.task, args):
+            return False
+        forecast = self.forecast
+        has_new_sources = any(forecast.expected.writes(path) for each in resources for path in each.reads)
+        return bool(self.unsure or forecast.task_with_mark(REFRESHED) or has_new_sources)
+
+    def expect(self, resources: Iterable[Resource]) -> None:
+        """Tell later items of the changes that this one makes to `resources` if the host stays as it is now."""
+        # A file whose new content is merely unknown may turn out the same.
+        expected = tuple(each for each in resources if each.changes and not may_keep_content(each))
+        if expected:
+            task = self._item.task
+            host = self._item.host
+            effect = Effect(task=task.label, expected=expected, author=Author(task.address, host))
+            self.journal.add(self.machine(), effect)
+
+    def action_options(self, templar: Templar, asked: ActionOptions) -> ActionOptions:
+        """Force check mode, except for a read-only task that no change precedes."""
+        task = self._item.task
+        self._add_reverts()
+        # `always_checks`: the real run uses check mode, too. `background` is set for a task with `async`.
+        always_checks, _, background = self.recorder.note_options(templar, asked)
+        may_run = is_marked_read_only(task, templar, self._item.context.settings) or self._is_needed_read()
+        really_runs = may_run and background is None and not self.forecast.has_work
+        self.is_read_only_run = always_checks or really_runs
+        diff = flag(templar, task.diff, "diff", default=True) and not self._item.outcome.private
+        # An async job is probed in the foreground.
+        return ActionOptions(check_mode=not really_runs, diff=diff, background=None)
+
+    def _add_reverts(self) -> None:
+        """In a rollback, add to the forecast what is reverted before this item."""
+        view = self.recorder.ledger_view
+        if view and view.holding and (reverts := tuple(view.holding.reverts_before(self._item, self.machine))):
+            marks = (OPAQUE,) if any(each.opaque for each in reverts) else ()
+            self.journal.add(self.machine(), Effect(task=_REVERTS, resources=reverts, expected=reverts, marks=marks))
+
+    def _is_needed_read(self) -> bool:
+        """Whether the item is a command that only reads, and whose result later tasks may use.
+
+        No task that the plan has not run may precede it, since that task may write what the command reads.
+        """
+        task = self._item.task
+        return bool(
+            task.register
+            and task.check_mode is None
+            and not task.until
+            and is_reading_command(task, self._item.arguments or {})
+            and not self.forecast.task_with_mark(UNSEEN)
+        )
+
+    def _resources_from_ledger(self, args: ModuleOptions, call_options: Mapping[str, Any]) -> tuple[Resource, ...]:
+        """Return a call's resources as the last run has recorded them, if `--no-refresh` allows skipping the call."""
+        ledger_view = self.recorder.ledger_view
+        # `trusts` is true under `--no-refresh`.
+        if ledger_view is None or not ledger_view.trusts or uses_result(self._item.task):
+            return ()
+        always_acts = args.get("state") in ("restarted", "reloaded", "touch")
+        has_unknown_blob = call_options.get("blobs") and "checksum" not in args  # content that `args` do not identify
+        if always_acts or has_unknown_blob or self.forecast.task_with_mark(OPAQUE):
+            return ()
+        claimant = ledger_view.stack, self._item.host, self._item.task.address, self.recorder.claimant.key()
+        resources = ledger_view.recorded_resources(self.machine(), claimant, to_stored(args))
+        return () if any(map(self.forecast.may_affect, resources)) else resources
+
+    def _predicted_paths(self, args: ModuleOptions, reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
+        """Return the predicted state of the paths in `args`, and of the paths of the resources in `reached`.
+
+        `reached` holds the resources that a previous probe reported.
+        """
+        forecast = self.forecast
+        if not forecast.first and not self._own_forecast.first:
+            return {}
+        paths = traits.paths_to_follow(args)
+        for resource in reached:
+            paths += [key.identity for key in (resource.id, *resource.missing) if key.kind == "path"]
+            paths += forecast.links_along(resource.reads)  # a link that stays may lead through one that changes
+        # This also covers the directories above each path, and the targets of links among them.
+        after_earlier_tasks = forecast.along(paths)
+        after_own_calls = self._own_forecast.along(paths)
+        homes = forecast.homes(args.values())  # for `~deploy/.ssh`, if an earlier task creates or changes that user
+        return after_earlier_tasks | after_own_calls | homes
+
+    async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
+        """Make and record one module call of the probe."""
+        with inputs.watching_paths(None):  # the module's own code is not among the task's source files
+            return await self.recorder.call(call, self._examine)
+
+    async def _examine(self, call: RemoteCall) -> Finding:
+        """Probe with the predicted paths. If more predicted paths then turn out to be relevant, probe again."""
+        remote, name, args, call_options = call
+        if resources := self._resources_from_ledger(args, call_options):
+            return Finding({"changed": False}, resources)
+        predicted = self._predicted_paths(args)
+        finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
+        route = await remote.route()
+        self._routes[self._item.target] = route
+        if self.recorder.ledger_view is None:  # the apply needs the route to compare the host with the plan
+            self.recorder.claimant.take_route(*route)
+
+        await self._wait_for_turn(self.recorder.position)
+        for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
+            sent = predicted
+            predicted = sent | self._predicted_paths(args, finding.resources)
+            if predicted == sent:
+                break
+            finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
+
+        self.unsure |= finding.unsure
+        self.readable_files |= finding.readable_files
+        changing = tuple(each for each in finding.resources if each.changes)
+        if changing:
+            self._own_forecast.add(Effect(task=self._item.task.label, resources=changing))
+        is_third_party = traits_of(self._item.task.resolved_action).is_third_party
+        if is_third_party:  # an action plugin's call may depend on changes that its earlier calls have only predicted
+            self.unsure |= any(module_call.changed for module_call in self.recorder.calls)
+        return finding
+
+    async def needs_no_probe(self, call: ActionCall) -> bool:
+        """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError."""
+        task = call.task
+        args = call.args
+        # `raw` and `script` contact no host in check mode, so connect here. Otherwise later tasks would take a host
+        # that is down for one that this task will create.
+        if traits_of(task.resolved_action).name in ("raw", "script") and not self.files.has_changes:
+            await cast("TaskRemote", call.remote).reach()
+        # The playbook expects that this host may not be up yet, so an earlier task on the controller may start it.
+        if traits_of(task.resolved_action).name == "wait_for_connection" and self.files.has_changes:
+            starter = self.journal.forecast(CONTROLLER).first
+            self.journal.add(self.machine(), Effect(task=starter, marks=(PROVISIONS,)))
+        if not traits.always_runs(task, args):
+            return traits_of(task.resolved_action).waits  # a plan never waits
+        # From here on, the task runs in every apply, as a command without `creates` does.
+        if unknown_in(args) is not None:
+            return True
+        if self.is_read_only_run or not traits.is_bare_command(task, args):
+            return False
+        # The probe of a command shows only that login and become work. An earlier task may have shown that already.
+        return self._routes.get(self._item.target) == await call.remote.route()
+
+    async def run_action(self, call: ActionCall) -> dict[str, Any]:
+        """Run the action. A file with partly unknown content is probed with the known part."""
+        return await self.journal.outside_calls.action(call, self._run_action)
+
+    async def _run_action(self, call: ActionCall) -> dict[str, Any]:
+        if unknown_in(call.args.get("validate")) is not None:  # check mode does not validate
+            call = replace(call, args={name: value for name, value in call.args.items() if name != "validate"})
+        is_third_party = traits_of(call.task.resolved_action).is_third_party
+        if is_third_party and await cast("TaskRemote", call.remote).device():
+            return await self._run_on_device(call)
+        if not self.is_read_only_run and (answer := await self.unchanged_fetch(call)):
+            self.unsure = True  # the file may change by itself, as a log does, and the apply then fetches it
+            return answer
+        with self.watching_sources():
+            if is_transfer(call.task.resolved_action) and call.check_mode and unknown_in(call.args) is None:
+                answer, self.transfer = await probe_transfer(call, self.recorder, self.journal)
+            else:
+                answer, self.unknown_content = await run_with_known_content(call)
+        facts = answer.get("ansible_facts")
+        if is_map(facts) and facts.get("ansible_local") and self.forecast.first:
+            self.has_fact_scripts = await _has_fact_scripts(call)
+        return answer
+
+    async def unchanged_fetch(self, call: ActionCall) -> Result | None:
+        """Return the result of a `fetch` whose two files are equal, unless the plan lists a change to its copy."""
+        if traits_of(call.task.resolved_action).name != "fetch" or unknown_in(call.args) is not None:
+            return None
+        answer = await fetch.result_if_unchanged(call)
+        return answer if answer and not self.files.listed_writer_of([answer["dest"]]) else None
+
+    async def _run_on_device(self, call: ActionCall) -> Result:
+        """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""
+        answer, _ = await run_with_known_content(call)
+        device = cast("Device", await cast("TaskRemote", call.remote).device())
+        if device.has_held_back and not self.recorder.is_check_mode:
+            self.writes_to_device = True
+            self.is_read_only_run = False
+        self._defer_if_commands_unknown(device, call, answer)
+        self._defer_if_source_changes(call, answer)
+        self._defer_if_lines_removed(answer)
+        # With `backup: true`, the real run saves the device's configuration to a file, which a later task may read.
+        if backup_path := answer.pop(UNWRITTEN_BACKUP, None):
+            self.journal.add(CONTROLLER, Effect(task=call.task.label, paths=(backup_path,)))
+        return answer
+
+    def _defer_if_commands_unknown(self, device: Device, call: ActionCall, answer: Result) -> None:
+        """Leave the item undecided if the plan cannot show what the real run would send to the device.
+
+        A plan sends `show running-config`, but does not send a request that may change the device. The plugin then goes
+        on without the device's real answer, and `device.has_held_back` is set.
+        """
+        is_read = not self.writes_to_device and (self.is_read_only_run or traits.is_read(call.task))
+        # A step can show such requests only as the diff of a single module call.
+        can_be_shown = not is_read and len(self.recorder.calls) == 1 and answer.get("diff")
+        if device.has_held_back and not can_be_shown:
+            Unknown("the device's response to a request that may change its state").refuse()
+        # The plugin has used the connection without any module, so there is no call to show its change.
+        if device.was_called_directly and answer.get("changed") and not (is_read or self.recorder.calls):
+            Unknown("the requests that the action plugin sends outside check mode").refuse()
+
+    def _defer_if_lines_removed(self, answer: Result) -> None:
+        """Leave a device's item undecided if it may add back what an earlier one removes. Note what it removes."""
+        diffs = content_diffs(answer.get("diff"))
+        if not diffs or REQUESTS not in diffs[-1]:  # its module only reads
+            return
+        commands = [diffs[-1][REQUESTS], diffs[-1][COMMANDS]]
+        # The arguments of the module have the text of a `src`, too.
+        if remover := self.removed_lines.remover_of([each.args for each in self.recorder.calls], commands):
+            Unknown(f"configuration lines that '{remover}' removes and this task may add again").refuse()
+        self.removed_lines.add(self._item.task.label, commands)
+
+    @property
+    def removed_lines(self) -> RemovedLines:
+        """What the earlier steps remove from the item's network device."""
+        return RemovedLines(self.journal, self._item.target)
+
+    def _defer_if_source_changes(self, call: ActionCall, answer: Result) -> None:
+        """Leave a device's item undecided if an earlier task may write its `src`, as a `template` on localhost does."""
+        # The plugin finds `src` by itself, so any file of that name that an earlier task writes may be the one.
+        if isinstance(source := call.args.get("src"), str):
+            controller = self.journal.forecast(CONTROLLER)
+            name = "/" + source.rpartition("/")[2]
+            cause = first_cause(task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
+            if not cause and answer.get("failed"):
+                cause = controller.first
+            if cause:
+                Unknown(f"a controller file that '{cause}' may change").refuse()
+
+    def defer_if_fixable(self, error: Exception) -> None:
+        """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
+        forecast = self.forecast
+        controller = self.journal.forecast(CONTROLLER)
+        opaque = forecast.task_with_mark(OPAQUE)
+        if isinstance(error, (ActionFailed, TemplateError)):  # a source file on the controller may not exist yet
+            writer = self.files.writer_of_sources(self.source_paths, has_failed=True)
+            cause = writer.task if writer else ""
+        elif isinstance(error, BecomeError):
+            # An earlier task may install sudo, create the user, or write the sudoers file.
+            cause = opaque or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
+        else:
+            # The host cannot be used now, but an earlier task may create it or its login user.
+            provisioner = forecast.task_with_mark(PROVISIONS) or controller.task_with_mark(PROVISIONS)
+            cause = opaque or forecast.changes_kind("user") or provisioner
+            if cause:  # later tasks need not try
+                self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
+        if cause:
+            Unknown(f"the effect of '{cause}'; currently: {error}").refuse()
+
+    @property
+    def files(self) -> ControllerFiles:
+        """What the earlier steps do to the controller's files."""
+        return ControllerFiles(self.journal)
+
+    @property
+    def temporary_paths(self) -> TemporaryPaths:
+        """What the earlier steps leave in the temporary directories of the item's machine."""
+        return TemporaryPaths(self.journal, self.machine())
+
+    def watching_sources(self) -> AbstractContextManager[None]:
+        """Return a context that fills `source_paths`, if the item's action takes files from the controller."""
+        task = self._item.task
+        action = traits_of(task.resolved_action)
+        # `local_file` holds the options that may name a file on the controller. `sends_files` is true of `copy`.
+        has_source = action.local_file or action.sends_files or task.kind is TaskKind.INCLUDE_TASKS
+        return inputs.watching_paths(self.source_paths.add if has_source else None)
+
+    def has_changing_source(self) -> bool:
+        """Whether the plan lists a change to one of `source_paths`."""
+        return bool(self.files.listed_writer_of(self.source_paths))
+
+    def current_diffs(self, answer: Result) -> tuple[Mapping[str, Any], ...]:
+        """Return the diffs of `answer`, without text from a source to which the plan lists a change."""
+        diffs = content_diffs(answer.get("diff"))
+        if self.transfer is not None or not self.has_changing_source():
+            return diffs
+        if traits_of(self._item.task.resolved_action).name != "copy":  # its text is made from all its sources
+            return ()
+        current: list[Mapping[str, Any]] = []
+        for diff in diffs:
+            source = str(diff.get("after_header"))
+            if source in self.source_paths and not self.files.listed_writer_of([source]):
+                current.append(diff)
+        return tuple(current)
+
+    def is_overwritten(self, resources: Iterable[Resource]) -> bool:
+        """Whether a task such as `fetch` is listed as putting unknown content into the paths of `resources`."""
+        if self.machine() != CONTROLLER:
+            return False
+        files = self.files
+        expected = self.forecast.expected
+        paths = (path for resource in resources for path in resource.writes)
+        return any(files.listed_writer_of([path]) not in ("", expected.writes(path)) for path in paths)
+
+    def unknown_source(self) -> Unknown | None:
+        """Return an `Unknown` if only the apply can tell what the item finds at `source_paths`; otherwise None."""
+        action = traits_of(self._item.task.resolved_action)
+        # A command that counts as a change, such as `make`, often builds the file that is copied.
+        may_be_built = action.sends_files and self.files.has_changes
+        is_read_from_disk = self.transfer is not None  # so the plan holds no copy, which it could assume to stay
+        find_writer = self.files.writer_of if may_be_built or is_read_from_disk else self.files.writer_of_sources
+        writer = find_writer(self.source_paths)
+        return Unknown(f"a controller file that '{writer.task}' may change") if writer else None
+
+
+async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unknown | None]:
+    """Run the action of `call`, and return its answer. Raises UnknownUseError if an argument is unknown.
+
+    If only the content of a file is unknown, its known part is used. That `Unknown` is then returned, too.
+    """
+    writes_text = traits_of(call.task.resolved_action).is_copy_or_template
+    content = unknown_in(call.args)
+    if content is not None:
+        required_args = {**call.args, "content": None} if writes_text else call.args
+        if (unknown := unknown_in(required_args)) is not None:
+            unknown.refuse()
+    else:
+        try:
+            return await action_of(call.task.resolved_action)(call), None
+        except UnknownUseError as use:
+            if not writes_text:
+                raise
+            content = use.unknown  # the arguments are known, but the template file uses an unknown variable
+    # Leave out the options that are not set, and `mode: preserve`, which needs a source file.
+    args = {name: call.args[name] for name in _FILE_OPTIONS if call.args.get(name, "preserve") != "preserve"}
+    # The text has placeholders, as in "port=(known after apply)". The final newline keeps "No newline at end of file"
+    # out of its diff.
+    text = Content.of((content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))
+    name = str(call.args.get("src", "")).rpartition("/")[2]
+    return await put_content(call, args, text, name=name, source=""), content
+
+
+def _location(templar: Templar) -> str:
+    """Return a string that is equal for inventory names that lead to the same SSH server, or "" without SSH."""
+    if short_name(str(variable(templar, "ansible_connection") or "ssh")) not in ("ssh", "smart", "openssh"):
+        return ""
+    parts = (
+        variable(templar, "ansible_host"),
+        variable(templar, "ansible_port") or 22,
+        variable(templar, "ansible_ssh_args") or "",  # these may name a jump host
+        variable(templar, "ansible_ssh_common_args") or "",
+        variable(templar, "ansible_ssh_extra_args") or "",
+    )
+    return "\n".join(map(str, parts))
+
+
+async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: ForecastLog) -> tuple[Result, Transfer]:
+    """Return the answer of `call` in check mode, and its transfer. Raises ActionFailed."""
+    connection, become = await call.remote.route()
+    recorder.claimant.take_route(connection, become)
+    dest = call.args.get("dest")
+    pulls = call.args.get("mode") == "pull"
+    ends = [recorder.machine(), call.host]  # the machines that the transfer may read or write
+    if pulls:
+        ends.append(CONTROLLER)
+    if isinstance(dest, str) and not (pulls or call.delegate or connection.kind == "local"):
+        # No module runs on the host that could be told of the links which earlier tasks will set.
+        real = journal.forecast(ends[0]).through_links(dest + "/").removesuffix("/")
+        call = replace(call, args={**call.args, "dest": real})
+    answer, transfer = await dry_run(call.task.resolved_action, call)
+    is_untouched = not any(each.first or each.task_with_mark(UNSEEN) for each in map(journal.forecast, ends))
+    is_source_final = is_untouched
+    if transfer.source:
+        inputs.note_path(transfer.source, is_listed=True)
+        files = ControllerFiles(journal)
+        is_source_final = files.writer_of([inputs.abspath(transfer.source) + "/"]) is None
+        if files.has_changes and not (is_source_final or answer.get("failed")):
+            answer["changed"] = True  # rsync goes by times, so it sends even what is built with the same content
+    if transfer.changes:  # with `link_dest`, the module may report none
+        answer["changed"] = True
+    if transfer.deleted and recorder.resources and call.diff:  # for a tree, a plan would not show rsync's own list
+        answer["diff"] = {"before": "".join(f"{name}\n" for name in transfer.deleted), "after": ""}
+    return answer, replace(transfer, is_source_final=is_source_final, is_dest_final=is_untouched)
+
+
+class TemporaryPaths:
+    """The temporary directories of `machine`. Each has a forecast of its own in `journal`.
+
+    A write to `{{ tmp.path }}/key` counts as no change. But a task that the plan lists may have left a link there, as
+    `unarchive` or a command may. Later writes below the paths which that task names are therefore listed, too.
+    """
+
+    def __init__(self, journal: ForecastLog, machine: str) -> None:
+        self._journal = journal
+        self._machine = machine
+
+    def add_work(self, task: Task, args: ModuleOptions) -> None:
+        """Note where `task`, which counts as a change, may leave links."""
+        # The options that name the only paths which the action creates. None means that it may create any path.
+        path_options = traits_of(task.resolved_action).makes
+        for option, value in args.items():
+            if (
+                isinstance(value, Unknown)
+                and TEMPORARY_PATH in value.text
+                and (path_options is None or option in path_options)
+            ):
+                path = posixpath.normpath(value.text) if is_temporary_path(value) else TEMPORARY_PATH
+                effect = Effect(task=task.label, paths=(path + "/",), resources=_link_at(path, task, args))
+                self._journal.add(self._name_of(value), effect)
+
+    def may_lead_out(self, args: ModuleOptions) -> bool:
+        """Whether a path among `args` may go through a link in a temporary directory."""
+        below = (value for value in args.values() if is_temporary_path(value) and value.text != TEMPORARY_PATH)
+        return any(self._forecast_of(value).writes(posixpath.normpath(value.text)) for value in below)
+
+    def resolved(self, args: ModuleOptions) -> ModuleOptions:
+        """Return `args` with the real path for each one that goes through a known link."""
+        return {option: self._resolved(value) for option, value in args.items()}
+
+    def _resolved(self, value: Any) -> Any:
+        path = self._forecast_of(value).through_links(value.text) if is_temporary_path(value) else ""
+        return path if path.startswith("/") else value
+
+    def _forecast_of(self, path: Unknown) -> Forecast:
+        return self._journal.forecast(self._name_of(path))
+
+    def _name_of(self, path: Unknown) -> str:
+        return f"{path.reason} on {self._machine}"  # the reason names the `tempfile` task
+
+
+def _link_at(path: str, task: Task, args: ModuleOptions) -> tuple[Resource, ...]:
+    """Return the link that `task` makes at `path`, if both its ends are known."""
+    state = args.get("state")
+    target = args.get("src")
+    makes_link = traits_of(task.resolved_action).name == "file" and isinstance(state, str) and state == "link"
+    if not (makes_link and isinstance(target, str) and path != TEMPORARY_PATH):
+        return ()
+    return (Resource(id=ResourceId("path", path), change=Change.CREATE, after={"target": str.__str__(target)}),)
+
+
+async def _has_fact_scripts(call: ActionCall) -> bool:
+    """Whether the directory from which `call` has gathered local facts has a program among them."""
+    args = {"paths": call.args.get("fact_path") or "/etc/ansible/facts.d", "patterns": "*.fact", "file_type": "any"}
+    finding = await examine(call.remote, "ansible.builtin.find", args, Terms())
+    return any(is_map(file) and file.get("xusr") for file in finding.result.get("files", ()))

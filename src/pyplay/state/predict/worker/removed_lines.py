@@ -1,0 +1,101 @@
+"""Find the tasks of a network device that may add back a line which an earlier task removes.
+
+Say that one task sends `no ntp server 192.0.2.1`, and the next wants `ntp server 192.0.2.1`. The second finds its line
+there now, so its probe has no commands. An apply would stop before it, and leave the device without the line. Such a
+task is therefore left undecided, and the plan shows its arguments.
+
+The same goes for `ip http server` before `no ip http server`, and for a port that both tasks shut or enable.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.state.plan.model.forecast import Effect
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator
+
+    from pyplay.state.predict.worker.forecast_log import ForecastLog
+
+_REMOVAL = re.compile(r"(?:^|>) ?(?:no|default|undo|delete|DELETE) ([^<]*[^< ])")
+# A command, an XML element or an option of a resource module that says whether a port is up.
+_SWITCH = re.compile(r"(?:no |undo )?shut(?:down)?|(?:(?:set|delete) .* )?disable|.*<disable\b.*|enabled|admin_state")
+_PORT = re.compile(r"\b([A-Za-z]{2})[A-Za-z-]*(\d[\d/.:]*)")  # `Gi0/1` is short for `GigabitEthernet0/1`
+
+
+class RemovedLines:
+    """The lines that the tasks planned so far remove from `device`. `journal` shares them with the other workers."""
+
+    def __init__(self, journal: ForecastLog, device: str) -> None:
+        self._journal = journal
+        # The names of three forecasts. Their marks are the lines that are removed, all lines, and the switched ports.
+        self._removed = f"removals of {device}"
+        self._set = f"lines of {device}"
+        self._switched = f"ports of {device}"
+
+    def add(self, task: str, commands: object) -> None:
+        """Note what `task` removes with `commands`, which may also be its arguments."""
+        lines = _lines(commands)
+        removed = [removal for line in sorted(lines) for removal in _REMOVAL.findall(line)]
+        for name, marks in ((self._removed, removed), (self._set, lines), (self._switched, _switched_ports(lines))):
+            if marks:
+                self._journal.add(name, Effect(task=task, marks=tuple(marks)))
+
+    def remover_of(self, arguments: object, commands: object) -> str:
+        """Return an earlier task that undoes something which `arguments` ask for, or "".
+
+        `commands` are what a task with these arguments would send to the device as it is now.
+        """
+        lines = _lines(arguments)
+        forecast = self._journal.forecast
+        asked = {line.removeprefix("set ") for line in lines}
+        for line, task in forecast(self._removed).marks.items():
+            if _is_asked_for(line, asked):
+                return task
+        # A `no …` that is not among the commands has nothing to remove now, but an earlier task may set that line.
+        negated = sorted(line.removeprefix("no ") for line in lines - _lines(commands) if line.startswith("no "))
+        if setter := forecast(self._set).task_with_mark(*negated):
+            return setter
+        return forecast(self._switched).task_with_mark(*_switched_ports(lines))
+
+
+def _lines(value: object) -> set[str]:
+    """Return the lines of all texts in `value`, with single spaces."""
+    return {" ".join(line.split()) for text in _texts(value) for line in text.split("\n")}
+
+
+def _switched_ports(lines: Collection[str]) -> list[str]:
+    """Return the ports that `lines` name, if one of them shuts or enables a port."""
+    if not any(map(_SWITCH.fullmatch, lines)):
+        return []
+    return sorted({kind.lower() + number for line in lines for kind, number in _PORT.findall(line)})
+
+
+def _is_asked_for(removed: str, asked: Collection[str]) -> bool:
+    """Whether a text in `asked` is the `removed` line, begins with it, or is its last word or the end of its path."""
+    last_word = re.split(r"[ /=]", removed)[-1]  # a resource module has only the `20` of `vlan 20`
+    if last_word in asked:
+        return True
+    for text in asked:
+        if f"{text} ".startswith(f"{removed} "):
+            return True
+        is_end_of_path = "/" in text and removed.endswith(text)
+        if is_end_of_path:
+            return True
+    return False
+
+
+def _texts(value: object) -> Iterator[str]:
+    """Yield the keys, strings and numbers in `value`, at any depth."""
+    if is_map(value):
+        for key, member in value.items():
+            yield str(key)
+            yield from _texts(member)
+    elif is_list(value):
+        for member in value:
+            yield from _texts(member)
+    elif isinstance(value, (str, int)):
+        yield str(value)

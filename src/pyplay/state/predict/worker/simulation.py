@@ -1,0 +1,178 @@
+"""Correct what a probe has found for the changes that earlier tasks are expected to make.
+
+Say that one task writes a script, a second gives it the mode that it then has, and a third removes it. Each probe sees
+the host as it is now, so the first two would create the file, and the third would have nothing to do. But when their
+turn comes, the second has nothing to do, and the third removes the file. That is what a plan shows.
+
+For each resource, `_state_of` plays the earlier changes over the state that the probe found. `_starting_from` then
+works out the task's change from that state. Like every expectation, this changes nothing that an apply checks.
+"""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource, text_digest
+from pyplay.state.plan.model.forecast import is_part
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.state.plan.model.forecast import Author, ExpectedChanges
+
+
+class _Unknown(Enum):
+    STATE = "the resource may or may not exist"
+
+
+type _State = Attributes | _Unknown | None
+"""The attributes that are known, or None if the resource does not exist."""
+
+
+class InTurn(NamedTuple):
+    """What an item is expected to do when its turn comes.
+
+    Attributes:
+        resources: All that it manages.
+        revised: Those of them to which it does something else than its probe has reported.
+        may_change_unpredictably: Whether one of them may change in a way that cannot be told.
+    """
+
+    resources: tuple[Resource, ...] = ()
+    revised: tuple[Resource, ...] = ()
+    may_change_unpredictably: bool = False
+
+    @property
+    def changes(self) -> bool | None:
+        """Whether the item changes a resource, or None if that is unknown."""
+        if any(resource.changes for resource in self.resources):
+            return True
+        return None if self.may_change_unpredictably else False
+
+
+def in_turn(probed: Iterable[Resource], changes: ExpectedChanges, author: Author) -> InTurn:
+    """Return what becomes of the resources that `author` has `probed`, after the earlier `changes`."""
+    states = [(each, _state_of(each, changes, author)) for each in probed if each.change is not Change.READ]
+    # The state, by now, of each resource that the task names and that its probe would create.
+    created = [state for each, state in states if each.change is Change.CREATE and not each.implied]
+    already_exists = bool(created) and not any(state is None or state is _Unknown.STATE for state in created)
+    resources: list[Resource] = []
+    for resource, state in states:
+        if already_exists and resource.implied and resource.change is Change.CREATE and resource.id.kind != "path":
+            resources.append(replace(resource, change=Change.NONE))  # only a new user gets a group, for example
+        elif state is _Unknown.STATE or state is resource.before:
+            resources.append(resource)
+        else:
+            resources.append(_starting_from(state, resource))
+    revised = tuple(new for new, (old, _) in zip(resources, states, strict=True) if new is not old)
+    return InTurn(
+        tuple(resources), revised, may_change_unpredictably=any(state is _Unknown.STATE for _, state in states)
+    )
+
+
+def _state_of(resource: Resource, changes: ExpectedChanges, author: Author) -> _State:
+    """Return the state in which the earlier `changes` leave `resource`."""
+    may_come_with_package = changes.installs and resource.id.kind == "path" and resource.before is None
+    state: _State = _Unknown.STATE if may_come_with_package else resource.before
+    for earlier in changes.affecting(resource, author):
+        state = _state_after(earlier, resource, state)
+    return state
+
+
+def _state_after(earlier: Resource, resource: Resource, state: _State) -> _State:
+    """Return the state in which the change `earlier` leaves `resource`, which was in `state`."""
+    if earlier.id == resource.id:
+        return _overlaid(state, earlier)
+    if is_part(earlier):
+        return _state_after_edit(earlier, resource, state)
+    if earlier.id.kind == "path" and earlier.after is None:  # its file, or a directory above it
+        return None
+    if earlier.id.kind == "path" and not earlier.rewrites:  # as for a new mode, also of a whole tree
+        if resource.id.kind != "path":
+            return state
+        overwritten = set(earlier.after or ()) - {"type"}
+        return _without(state, *overwritten)
+    # What is left writes content. For an archive, `members` has a short digest of each path in it.
+    if not earlier.members:
+        return _Unknown.STATE
+    if text_digest(resource.id.file)[:12] not in earlier.members:
+        return state
+    if resource.id.kind == "path" and resource.after is None:
+        return {}  # it will exist, which is all that its removal needs to know
+    return _Unknown.STATE
+
+
+def _state_after_edit(edit: Resource, resource: Resource, state: _State) -> _State:
+    """Return the state of a file, or of one of its parts, after an `edit` of another part."""
+    if resource.id.kind == "path":
+        return _without(state, "content")
+    content = (edit.before or {}).get("content")
+    if content and state is not _Unknown.STATE and (state or {}).get("content") == content:
+        return edit.after  # two patterns have found the same lines
+    # A pattern that finds nothing to remove or replace now may match the new text.
+    selector = resource.id.identity.partition("#")[2]
+    searches = selector.startswith("edit:") or (resource.after is None and selector.startswith(("regexp:", "text:")))
+    return _Unknown.STATE if searches and edit.after is not None else state
+
+
+def _overlaid(state: _State, change: Resource) -> _State:
+    """Return `state` after a `change` of the same resource."""
+    if change.after is None:
+        return None
+    known: Attributes = {} if state is None or state is _Unknown.STATE else state
+    return {name: value for name, value in known.items() if name not in change.unknown} | dict(change.after)
+
+
+def _without(state: _State, *names: str) -> _State:
+    if state is None or state is _Unknown.STATE:
+        return state
+    return {name: value for name, value in state.items() if name not in names}
+
+
+def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
+    """Return the change that the task of `resource` makes if it finds `state`."""
+    if resource.after is None:
+        return replace(resource, change=Change.NONE if state is None else Change.REMOVE)
+    if state is None:
+        return replace(resource, change=Change.CREATE, before=None, after=_asked(resource))
+    asked = _asked(resource)
+    found = resource.before or {}
+    unknown = list(resource.unknown)
+    if resource.change is Change.CREATE and resource.id.kind != "path":
+        unknown = []  # the host chooses some attributes of a new resource, such as a user's id, but only once
+    # The probe has worked out the `derived` attributes from the state that it has found.
+    for name in sorted(asked.keys() & resource.derived):
+        old = state.get(name)
+        new = asked[name]
+        if "type" in resource.derived:  # as with `force: false`, they hold only for a file that the task itself creates
+            del asked[name]
+        elif is_list(old) and is_list(new):  # groups that are appended
+            asked[name] = [*old, *(each for each in new if each not in old)]
+        elif name not in DIGESTS and old not in (new, found.get(name)):
+            del asked[name]
+            unknown.append(name)
+    differs = any(state.get(name) != value for name, value in asked.items())
+    change = Change.UPDATE if differs or unknown or _may_do_more(resource) else Change.NONE
+    return replace(resource, change=change, before=state, after=asked, unknown=tuple(unknown))
+
+
+def _asked(resource: Resource) -> dict[str, Any]:
+    """Return the attributes that the task asks for. Of a resource that needs no change, a probe reports all."""
+    after = resource.after or {}
+    asks_for_all = resource.changes or resource.wanted is None or kind_of(resource.id.kind).is_part
+    names = after if asks_for_all else (*(resource.wanted or ()), *resource.derived)
+    return {name: after[name] for name in names if name in after and name != FILE_CONTENT}
+
+
+def _may_do_more(resource: Resource) -> bool:
+    """Whether the task may change `resource` even if that has all the attributes that the probe has predicted."""
+    kind = kind_of(resource.id.kind)
+    if not resource.changes or kind.is_software:
+        return False
+    if kind.is_part:  # its text is unknown if its file does not exist yet
+        return not resource.after
+    return not resource.exact

@@ -1,0 +1,135 @@
+"""Make the step of an item that is undecided: only the apply can tell whether it runs, or with which arguments.
+
+Take a task with `when: migration.rc == 0`, after a command that the plan has not run. Later tasks must be planned so
+that they are right in both cases. So its result and the variables that it may set become unknown, its handlers may run,
+and the worst that it can do goes into the forecast.
+
+Of `include_tasks: "{{ migration.stdout }}.yml"`, not even that much is known. Its step gets `open_ended`, and the apply
+runs the included tasks without comparing them with the plan.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.blocking import refuse_ahead
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.unknowns.value import Unknown
+from pyplay.state.plan.model import traits
+from pyplay.state.plan.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
+from pyplay.state.plan.model.read_only_tasks import is_declared
+from pyplay.state.plan.model.steps import CONTROLLER, Step, Undecided, Verdict
+from pyplay.state.plan.model.values import to_stored
+from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY, altered_facts
+from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.tasks.keywords import notifications_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.playbook.model import Task
+    from pyplay.state.predict.worker.item_draft import ItemDraft
+    from pyplay.state.predict.worker.planned_lifecycle import PlannedLifecycle
+    from pyplay.tasks.contract.uncertainty import Uncertainty
+
+
+def leave_undecided(
+    draft: ItemDraft,
+    lifecycle: PlannedLifecycle | None,
+    uncertainty: Uncertainty,
+    variables: Iterable[str] | None,
+    *,
+    is_reached: bool,
+) -> Result:
+    """Give `draft` an undecided step, and return the item's result.
+
+    `variables` are the names that it would set, if the caller knows them. `is_reached` says whether the apply is
+    certain to get as far as the item's `when`.
+    """
+    refuse_ahead()  # an item that was started early gives up here and runs in its turn, so effects stay in order
+    item = draft.item
+    task = item.task
+    action = traits_of(task.resolved_action)
+    draft.try_rendering_arguments()
+    args: ModuleOptions = item.arguments or {}
+    if action.is_set_fact and not any(is_template(name) or name.startswith("_") for name in task.args):
+        variables = [name for name in task.args if name != "cacheable"]
+    # An include that is not loaded, or variables whose names are unknown, may change any later task.
+    open_ended = variables is None and (action.is_include_or_meta or action.is_set_fact or action.is_include_vars)
+    affects_later_tasks = open_ended or action.regroups  # `add_host` and `group_by` change the inventory
+    # `harmless`: the step counts as no change, whether or not it runs.
+    harmless = not affects_later_tasks and (not contacts_host(task) or draft.is_harmless(args))
+    # An apply lets such a step only read from a device. So what may send more must be listed.
+    on_device = draft.recorder.may_reach_device() and not (harmless and _only_reads_device(task, args))
+    if on_device:
+        harmless = False
+        draft.probe.removed_lines.add(task.label, to_stored(args or task.args))
+
+    unknown = Unknown(uncertainty.reason, uncertainty.decided_by)
+    if action.gathers_facts:  # of the facts that the host has, only those that earlier tasks may change
+        draft.set_unknown(altered_facts(item.base.scope.get("ansible_facts"), draft.probe.forecast), unknown)
+    draft.set_unknown([*(variables or ()), *traits.fact_names(task, args)], unknown)
+
+    draft.recorder.calls.clear()
+    draft.step = undecided_step(
+        draft, lifecycle, uncertainty, harmless=harmless, open_ended=open_ended, on_device=on_device
+    )
+
+    # Tell later tasks what this one may do. Of a host that does not exist yet, not even the facts' names are known.
+    if open_ended or (action.gathers_facts and draft.probe.forecast.task_with_mark(ABSENT)):
+        draft.mark_variables(OPEN_ENDED)
+        draft.step = replace(draft.step, open_ended=True)
+    if action.regroups:
+        draft.effects.mark(CONTROLLER, REGROUPS)
+    elif action.gathers_facts or action.is_third_party:  # either may return any fact
+        draft.mark_variables(NEW_FACTS)
+    if not uncertainty.contingent:  # the forecast leaves out what happens only after a failure, as in `rescue`
+        if harmless:  # it counts as no change, but may still write a file that a later command reads
+            draft.mark_unseen(args)
+        elif action.contacts_host or open_ended:
+            draft.effects.add_possible(args)
+
+    may_change = _may_report_change(draft, args, harmless=harmless)
+    try:
+        item.outcome.notify = notifications_of(item.templar(), task) if may_change else ()
+    except AuthorError:  # the handler names are unknown, so any handler may run
+        draft.step = replace(draft.step, open_ended=True)
+    registered = unknown.derived(defined=is_reached)  # even a skipped task registers a result
+    return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: registered}
+
+
+def undecided_step(
+    draft: ItemDraft, lifecycle: PlannedLifecycle | None, uncertainty: Uncertainty, **fields: Any
+) -> Step:
+    """Return just the step, without telling later tasks. It is CONTINGENT if the item runs only after a failure."""
+    if lifecycle is not None:
+        fields["replacement"] = lifecycle.undecided_replacement()
+    verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
+    undecided = Undecided(condition=uncertainty.condition, decided_by=uncertainty.decided_by)
+    return draft.new_step(verdict, settled=False, reason=uncertainty.reason, undecided=undecided, **fields)
+
+
+def _only_reads_device(task: Task, args: ModuleOptions) -> bool:
+    """Whether the module of `task` is one that reads, or all its commands are known to."""
+    if traits.is_read(task) or task.check_mode is True:
+        return True
+    from pyplay.plugins.network.commands import only_shows  # noqa: PLC0415  # only for devices
+
+    given = args.get("commands") or args.get("command")
+    commands = given if is_list(given) else [given]
+    return all(isinstance(command, str) and only_shows(command) for command in commands)
+
+
+def _may_report_change(draft: ItemDraft, args: ModuleOptions, *, harmless: bool) -> bool:
+    """Whether an undecided item may report `changed`, and so notify its handlers. Even one that is `harmless` may."""
+    task = draft.item.task
+    if traits.never_changed(task):
+        return False
+    # The setting `read_only_tasks` declares that a task changes nothing, but not that it reports so.
+    declared = is_declared(task, draft.item.context.settings)
+    return bool(not harmless or declared or task.changed_when or traits.is_temporary(task, args))

@@ -1,0 +1,67 @@
+"""Tell whether an earlier task may write a file of `vars_files`, `host_vars` or `group_vars` during planning.
+
+- If the plan lists the change, the file's variables are unknown.
+- If a command on the controller only names the file, the plan goes on with their present values. But a failure that
+  rests on one of them is left to the apply.
+
+For the apply's side, see `apply.controller.changed_variables`.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from typing import TYPE_CHECKING
+
+from pyplay.base.source import inputs
+from pyplay.language.playbook.vars_files import choices
+from pyplay.language.templating.scope import Scope, unwrapped
+from pyplay.language.templating.unknowns.value import Unknown
+from pyplay.language.variables.scope import VariableScope
+from pyplay.state.plan.model.forecast import Effect, first_cause
+from pyplay.state.plan.model.values import to_stored
+from pyplay.state.predict.worker.controller_files import ControllerFiles
+
+if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Play
+    from pyplay.state.predict.worker.forecast_log import ForecastLog
+
+_DIRECTORIES = ("group_vars", "host_vars")
+_WORDS = "words of commands on the controller"  # the name of a forecast that has them as its marks
+
+
+def add_command(journal: ForecastLog, task: str, args: ModuleOptions) -> None:
+    """Note which files the command of `task` may name. It runs on the controller."""
+    journal.add(_WORDS, Effect(task=task, marks=tuple(re.findall(r"[\w.-]+", str(to_stored(args))))))
+
+
+class VariableFiles:
+    """The files of variables after the tasks in `journal`."""
+
+    def __init__(self, journal: ForecastLog) -> None:
+        self._files = ControllerFiles(journal)
+        self._words = journal.forecast(_WORDS)
+
+    def writer(self, play: Play) -> str:
+        """Return a task that may write a file from which the hosts of `play` get variables, or ""."""
+        listed = self._files.listed_paths
+        if not (listed or self._words.marks):
+            return ""
+        names = {*_DIRECTORIES, *(posixpath.basename(str(name)) for each in play.vars_files for name in choices(each))}
+        writers = (task for path, task in listed.items() if not names.isdisjoint(path.split("/")))
+        return first_cause(writers) or self._words.task_with_mark(*sorted(names))
+
+    def command_naming(self, scope: Scope, name: str) -> str:
+        """Return a command that names the file of the variable `name`, or "". Raises UnknownUseError, see above."""
+        variables = unwrapped(scope)
+        source = variables.source_of(name) if isinstance(variables, VariableScope) else None
+        if source is None or source.origin is None:
+            return ""
+        path = inputs.abspath(source.origin.path)
+        directories = [each for each in _DIRECTORIES if each in path.split("/")]
+        if not (directories or source.layer.startswith("vars_files")):
+            return ""
+        if task := self._files.listed_writer_of([path]):
+            Unknown(f"the variables that '{task}' writes").refuse()
+        return self._words.task_with_mark(posixpath.basename(path), *directories)

@@ -1,0 +1,132 @@
+"""Record which actions an apply ran and where, so that a plan can name those that are dropped or move to another host.
+
+`step_signatures` has only digests, which cannot name a task that is gone. So the ledger also has:
+
+- In each host's record, the `Action`s of its last successful apply.
+- For the stack, the host of each action that has always run on a single one, such as a cluster's bootstrap. That is
+  kept while later applies skip the action.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.documents import ACTION_HOSTS, update
+from pyplay.ledger.host_records import Action, Edit, HostRecord, edit_records, records_by_host
+from pyplay.ledger.model import Transaction
+from pyplay.state.plan.model.basis import planned_hosts
+from pyplay.state.plan.model.reports import action_digest
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.traits import restarts
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.plan.model.steps import Plan, Step
+
+_MAX_SINGLE_HOST_ACTIONS = 2000  # the oldest are dropped, since the ledger cannot tell which tasks were deleted
+
+
+def is_action(step: Step) -> bool:
+    """Whether `step` runs something other than a handler that manages no resource, such as a command or a wait."""
+    traits = traits_of(step.action)
+    if step.keywords.handler or traits.name == "tempfile":
+        return False
+    if step.verdict not in (Verdict.UNDECIDED, Verdict.NONE) or step.settled:
+        return step.verdict is Verdict.ACTION
+    is_undescribed = traits.is_third_party and not (step.managed or step.outlook.preview)
+    return traits.runs_command or traits.waits or is_undescribed or restarts(step.arguments or {})
+
+
+class AppliedActions:
+    """The actions that `ledger` has for `stack`. `mask` hides the secrets in a text. The methods raise LedgerError."""
+
+    def __init__(self, ledger: Ledger, stack: str, mask: Callable[[str], str]) -> None:
+        self._ledger = ledger
+        self._stack = stack
+        self._mask = mask
+        self._by_step: dict[int, Action] = {}  # by the id of the step; hosts share most of them
+
+    def by_host(self) -> dict[str, Sequence[Action]]:
+        """Return the actions of each host's last successful apply."""
+        records = records_by_host(self._ledger, self._stack)
+        return {host: record.actions for host, record in records.items() if record.actions}
+
+    def single_hosts(self) -> Mapping[str, str]:
+        """Return, by address, where each action last ran. It is "" for one that an apply has run on several hosts."""
+        return dict(self._ledger.document(ACTION_HOSTS, self._stack).body or ())
+
+    def address_of(self, address: str) -> str:
+        """Return a task's `address` in the form that the ledger has."""
+        return self._mask(stable_address(address))
+
+    def actions_of(self, steps: Iterable[Step]) -> list[Action]:
+        """Return one `Action` for each task and delegate among `steps`."""
+        actions: dict[tuple[str, str], Action] = {}
+        for step in steps:
+            action = self._by_step.get(id(step)) or self._by_step.setdefault(id(step), self._action_of(step))
+            actions.setdefault((action.address, action.delegate), action)
+        return list(actions.values())
+
+    def _action_of(self, step: Step) -> Action:
+        arguments = step.arguments or step.shown.arguments or {}
+        return Action(
+            address=self.address_of(step.address),
+            name=self._mask(step.name),
+            delegate=self._mask(step.delegate),
+            digest=action_digest(step, self._ledger.codec),
+            is_one_time="creates" in arguments or "removes" in arguments,
+        )
+
+    def record(
+        self,
+        plan: Plan,
+        succeeded: Collection[str],
+        has_run: Callable[[str, Step], bool],
+        *,
+        has_all_tasks: bool,
+        has_all_hosts: bool,
+        together_with: Iterable[Edit] = (),
+    ) -> None:
+        """Record the actions that the apply of `plan` ran, `together_with` other edits of the hosts' records.
+
+        `has_all_tasks` is false under an option such as `--tags`, and `has_all_hosts` under `--limit`. What such an
+        apply has omitted stays as it is recorded.
+        """
+        ran = {
+            name: self.actions_of(step for step in host.steps if is_action(step) and has_run(name, step))
+            for name, host in planned_hosts(plan)
+        }
+
+        def with_actions(record: HostRecord) -> HostRecord:
+            addresses = {action.address for action in ran[record.host]}
+            omitted = [] if has_all_tasks else [each for each in record.actions if each.address not in addresses]
+            return record._replace(actions=(*omitted, *ran[record.host]))
+
+        edit_records(self._ledger, self._stack, Edit(succeeded, with_actions), *together_with)
+        self._record_single_hosts(ran, may_move=has_all_hosts)
+
+    def _record_single_hosts(self, ran: Mapping[str, list[Action]], *, may_move: bool) -> None:
+        locations = defaultdict[str, set[str]](set)
+        for host, actions in ran.items():
+            for action in actions:
+                locations[action.address].add(action.delegate or host)
+
+        def transaction() -> Transaction:
+            document = self._ledger.document(ACTION_HOSTS, self._stack)
+            recorded: dict[str, str] = dict(document.body or ())
+            for address, hosts in locations.items():
+                if len(hosts) > 1:
+                    recorded[address] = ""
+                elif address not in recorded or (recorded[address] and may_move):
+                    recorded[address] = min(hosts)
+            body = [list(pair) for pair in recorded.items()][-_MAX_SINGLE_HOST_ACTIONS:]
+            return Transaction(put=[] if body == document.body else [replace(document, body=body)])
+
+        if locations:
+            update(self._ledger, transaction)

@@ -1,0 +1,69 @@
+"""Note what the earlier tasks of an apply, such as commands, have written to a resource before its own task changes it.
+
+No removal may make that readable again, and no rollback may take it for the state before the apply. A command may write
+outside the watched directories. But the plan has seen each path before the command ran.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from itertools import dropwhile
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.resources.kept import FOUND, INTERIM
+from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import HostPlan, Step, Verdict
+
+if TYPE_CHECKING:
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Key
+    from pyplay.ledger.observed_files import ObservedChanges
+    from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.state.plan.model.steps import Plan
+
+
+class CommandFiles:
+    """Compares the resources of tasks that follow a command with what `plan` has found."""
+
+    def __init__(self, plan: Plan, changes: ObservedChanges) -> None:
+        self._plan = plan
+        self._planned = cache(self._planned_after_command)
+        self._first_seen = cache(self._first_observations)
+        self._changes = changes
+
+    def _planned_after_command(self, host: str) -> dict[ResourceId, Resource]:
+        def is_no_command(step: Step) -> bool:
+            return not (traits_of(step.action).runs_command and step.verdict in (Verdict.ACTION, Verdict.UNDECIDED))
+
+        steps = dropwhile(is_no_command, self._plan.hosts.get(host, HostPlan()).steps)
+        resources = (resource for step in steps for resource in step.resources)
+        return {each.id: each for each in resources if each.before is None or FOUND in each.kept}
+
+    def _first_observations(self, host: str) -> dict[Key, Resource]:
+        steps = reversed(self._plan.hosts.get(host, HostPlan()).steps)
+        return {key_of(host, step, each): each for step in steps for each in (*step.outlook.preview, *step.managed)}
+
+    def _is_interim(self, host: str, report: Report) -> bool:
+        if not report.resource.changes or (planned := self._first_seen(host).get(report.key)) is None:
+            return False
+        seen, found = own_attributes(planned.before), report.resource.before
+        if seen is None or found is None:
+            return (seen is None) != (found is None)
+        return any(found.get(name, value) != value for name, value in seen.items())
+
+    def revised(self, host: str, report: Report) -> Report:
+        """Return `report` with its file as the plan has found it. Note a path that the plan has found missing."""
+        if self._is_interim(host, report):
+            report = replace(report, resource=replace(report.resource, kept={**report.resource.kept, INTERIM: True}))
+        resource = report.resource
+        planned = self._planned(host).get(report.key.id) if resource.changes else None
+        if planned is None:
+            return report
+        if FOUND in planned.kept:
+            return replace(report, resource=replace(resource, kept={**resource.kept, FOUND: planned.kept[FOUND]}))
+        if report.key.kind == "path" and resource.before:
+            self._changes.created[report.key.scope].append(report.key.identity)
+        return report

@@ -1,0 +1,73 @@
+"""Record the commands that `creates` or `removes` made unnecessary when an apply ended, so that drift checks them."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.read_log import STATE, TASK
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.model import TaskKind
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.host_records import CommandPath, Edit, HostRecord
+from pyplay.state.calls.secrecy import holds_secret
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.recording.worker.attachments import reads_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.secrets import SecretTexts
+    from pyplay.state.plan.model.steps import Step
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class Conditions:
+    """Tells which tasks ran only because of a state that may have passed. Drift cannot say that those would run."""
+
+    def __init__(self) -> None:
+        self._includes: defaultdict[str, set[str]] = defaultdict(set)  # by host: the addresses of such includes
+
+    def may_turn_false(self, task: Task | None, result: TaskResult) -> bool:
+        """Whether `task` is a handler, or a condition of it or of its includes has read what other tasks found."""
+        if task is None or result.skipped:
+            return False
+        reads = (read for _, read in reads_of(result).conditions)
+        is_own = any(read.kind == STATE or read.source == TASK or read.name == "ansible_local" for read in reads)
+        if is_own and result.includes:
+            self._includes[result.host].add(task.address)
+        is_included = any(map(Address(task.address).is_inside, self._includes.get(result.host, ())))
+        return is_own or is_included or task.kind is TaskKind.HANDLER
+
+
+def command_paths_of(stack: str, host: str, step: Step, secrets: SecretTexts) -> Iterator[CommandPath]:
+    """Yield the paths that decide whether `step` runs, if it is a command."""
+    if not traits_of(step.action).runs_command or step.verdict is Verdict.FAILURE:
+        return
+    arguments = step.arguments or {}
+    for option in ("creates", "removes"):
+        if not (path := str(arguments.get(option) or "")):
+            continue
+        if short_name(step.action) != "script" and not path.startswith(("~", "$")):
+            path = posixpath.join(str(arguments.get("chdir") or ""), path)
+        is_secret = step.private or holds_secret(path, secrets)
+        task = secrets.mask(step.name)
+        yield CommandPath(stack, host, step.scope or host, dumps(step.route), task, option, "" if is_secret else path)
+
+
+def replacing_command_paths(hosts: Collection[str], done: Iterable[CommandPath], *, keeps_others: bool = False) -> Edit:
+    """Return the edit that makes `done` the paths of `hosts`. With `keeps_others`, those of other tasks stay."""
+    by_host: defaultdict[str, list[CommandPath]] = defaultdict(list)
+    for command_path in done:
+        by_host[command_path.host].append(command_path)
+
+    def with_paths(record: HostRecord) -> HostRecord:
+        tasks = {path.task for path in by_host[record.host]}
+        kept = [path for path in record.command_paths if keeps_others and path.task not in tasks]
+        return record._replace(command_paths=(*kept, *by_host[record.host]))
+
+    return Edit(hosts, with_paths)

@@ -1,0 +1,51 @@
+"""Scan the machines that a batch of an apply may change, just before it begins. See `inspection.baseline_update`."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.language.playbook.addresses import Address
+from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.state.calls.direct_calls import OpenPlay
+from pyplay.state.recording.controller.first_reading import may_change_files
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.language.playbook.model import Play
+    from pyplay.scheduler.context import Observer, RunContext
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.state.inspection.baseline_update import BaselineUpdate
+    from pyplay.state.lockout.login_guard import LoginGuard
+    from pyplay.state.plan.model.steps import Plan
+
+
+class FirstScans(ForwardingObserver):
+    """Adds the scans to `baselines`. The workers of `guard` make them."""
+
+    def __init__(self, observer: Observer, plan: Plan, guard: LoginGuard, baselines: BaselineUpdate) -> None:
+        super().__init__(observer)
+        self._plan = plan
+        self._guard = guard
+        self._baselines = baselines
+
+    def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
+        """Make the scans that are still missing."""
+        super().batch_began(context, play, iterator, hosts)
+        routes: defaultdict[str, list[JsonObject]] = defaultdict(list)
+        callers: dict[str, str] = {}  # by machine: a host whose tasks reach it
+        for host in filter(self._plan.hosts.__contains__, hosts):
+            steps = [step for step in self._plan.hosts[host].steps if Address(step.address).is_inside(play.address)]
+            # One change may lead to others that the plan cannot know, such as those of a handler.
+            for step in steps if any(may_change_files(step) or step.open_ended for step in steps) else ():
+                if step.route or may_change_files(step):
+                    routes[step.scope or host].append(step.route)
+                    callers.setdefault(step.scope or host, host)
+        if routes:
+            self._baselines.load(self._plan.hosts)
+        if scanners := self._baselines.first_scanners(routes):
+            answers: dict[str, object] = {}
+            OpenPlay(run=self._guard.latest_run, play=play, hosts=callers).call(scanners, answers.__setitem__)
+            self._baselines.add_all(answers)

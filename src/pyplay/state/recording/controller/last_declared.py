@@ -1,0 +1,145 @@
+"""Record which run last wanted each resource, so that no older plan or checkout removes it.
+
+Say that you save a plan that prunes `blog.conf`, and a colleague then applies a playbook that still has the file. That
+changes nothing in the file's entry, so only this record shows that your plan is out of date.
+
+A run counts as wanting every claim of its hosts, except those that its plan has found ended. It need not report the
+resource: a task with `when: not installed.stat.exists` does so only once.
+
+So the document is small. For each host it has the `latest` run, and under `earlier` the claims that this run did not
+want, each with the last run that did.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from itertools import takewhile
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.documents import WANTED
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.runs import read_runs
+from pyplay.state.plan.model.checkout import Checkout
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator
+
+    from pyplay.ledger.model import Claim, Document, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.state.plan.model.steps import Plan
+
+ClaimId = tuple[str, int]
+"""The host of a claim, and its `Claim.order`: the number that it got when it was first recorded."""
+
+
+class WantingRun(NamedTuple):
+    """A run. `serial` is the ledger's count of writes after it began, which orders it without trusting a clock."""
+
+    name: str = ""
+    serial: int = 0
+    checkout: Checkout = Checkout()
+
+
+class LastWanted:
+    """The runs that last wanted the claims of `stack`."""
+
+    def __init__(self, ledger: Ledger, stack: str) -> None:
+        self.document = ledger.document(WANTED, stack)
+        self.hosts: dict[str, Any] = self.document.body or {}
+
+    def of(self, host: str, order: int) -> WantingRun:
+        """Return the run that last wanted a claim. It is empty if no run is recorded."""
+        if host not in self.hosts:
+            return WantingRun()
+        runs = self.hosts[host]
+        name, serial, checkout = runs["earlier"].get(str(order), runs["latest"])
+        return WantingRun(name, serial, Checkout(*checkout))
+
+    def has_ended(self, claim: Claim) -> bool:
+        """Whether the last run on the host of `claim` has found that no task wants it."""
+        return claim.host in self.hosts and str(claim.order) in self.hosts[claim.host]["earlier"]
+
+    def latest_name(self, host: str) -> str:
+        """Return the name of the last run that had `host`, or ""."""
+        return self.hosts[host]["latest"][0] if host in self.hosts else ""
+
+
+def wanted_document(
+    ledger: Ledger, stack: str, run: WantingRun, hosts: Collection[str], unwanted: Iterable[ClaimId] = ()
+) -> Document:
+    """Return the document to store if `run` wants all claims of `hosts` but the `unwanted` ones."""
+    unwanted_by_host = defaultdict[str, list[int]](list)
+    for host, order in unwanted:
+        unwanted_by_host[host].append(order)
+    stored = LastWanted(ledger, stack)
+    body = dict(stored.hosts)
+    for host in hosts:
+        earlier = {str(order): stored.of(host, order) for order in unwanted_by_host[host]}
+        body[host] = {"latest": run, "earlier": earlier}
+    return replace(stored.document, body=body)
+
+
+def is_given_up(ledger: Ledger, entry: LedgerEntry, needs_task: bool) -> bool:  # noqa: FBT001  # a callback
+    """Whether no task wants a changed resource any more, and it has made way, as an old release does for a new one.
+
+    With `needs_task`, only a task could object to the change, so it is enough that none wants the resource.
+    """
+    return (needs_task and _is_unwanted(ledger, entry)) or _is_superseded(ledger, entry)
+
+
+def _is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
+    """Whether the last runs have found that no task wants `entry` any more."""
+    return all(_is_unwanted_claim(ledger, claim) for claim in entry.claims)
+
+
+def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
+    """Whether a run that has not been undone has found that no task wants `claim`."""
+    wanted = LastWanted(ledger, claim.stack)
+    if str(claim.order) not in wanted.hosts.get(claim.host, {}).get("earlier", ()):
+        return False
+    runs = [run for run in read_runs(ledger) if run.stack == claim.stack and claim.host in run.seen and not run.reverts]
+    last_wanting = wanted.of(claim.host, claim.order).name
+    later_runs = takewhile(lambda run: run.name != last_wanting, reversed(runs))
+    return any(not run.undone for run in later_runs)
+
+
+def _is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
+    """Whether `entry` is an archive, a line or the like that no task wants, in whose place a later run has written.
+
+    Its own tasks may have done so, as when a release was tried once with `-e`. They then no longer want it either.
+    """
+    kind = kind_of(entry.key.kind)
+    if not (kind.saves_nothing or kind.is_part):
+        return False
+    successors: set[tuple[str, ...]] = set()
+    has_successor = False
+    for other in ledger.entries(entry.key.scope).values():
+        may_overwrite = kind.is_part or other.key.kind == entry.key.kind
+        if may_overwrite and other.key.id.file == entry.key.id.file and other.run > entry.run:
+            has_successor = True
+            if other.key.kind == entry.key.kind:
+                successors.update(claim.claimant for claim in other.claims if not claim.implied)
+    is_replaced = not kind.is_part and all(claim.claimant in successors for claim in entry.claims)
+    return has_successor and (is_replaced or _is_unwanted(ledger, entry))
+
+
+def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
+    """Yield a message for each resource that `plan` would remove as unwanted, although a newer run has wanted it."""
+    if plan.ledger is None:
+        return
+    last_wanted = LastWanted(ledger, plan.ledger.stack)
+    for removal in _orphan_removals(plan):
+        runs = (last_wanted.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
+        if newer := next((run for run in runs if run.serial > plan.ledger.serial), None):
+            yield f"{removal.entry.shown} was still declared in the newer run {newer.name}"
+
+
+def _orphan_removals(plan: Plan) -> list[Removal]:
+    """Return the removals that `plan` carries out for orphans."""
+    unwanted = set(plan.orphans.unwanted)
+    removals = list(plan.orphans.removals) if plan.orphans.prunes else []
+    for _, _, replacement in plan.replacements:  # a replacement removes its task's orphans even without --prune
+        removals += (each for each in replacement.removals if (each.claim.host, each.claim.order) in unwanted)
+    return [removal for removal in removals if removal.stops_managing]

@@ -1,0 +1,272 @@
+"""Make an entry's new reading from its old one and from what its host has answered. Nothing here reads or writes.
+
+Only a task that has run has made sure of its resource. So a reading takes from the host what those tasks manage, and
+what the run has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
+It also takes what `first_reading` has found intact, because any difference in that has arisen during the apply.
+
+Say that one task manages the content of `app.conf`, and another its mode. If only the first has run, the new reading
+has the content that was found, and the old mode. A `chmod` by hand then still shows as drift.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.drift import groups_of, watched_groups
+from pyplay.ledger.readings import FILE_ATTRIBUTES, Reading, changed_files, expected_state
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.writer import file_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Sequence
+
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.readings import FileState, Manifest
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.state.inspection.trees import TreeState
+
+
+_ALL = frozenset({*FILE_ATTRIBUTES, "target"})
+_ACCESS = frozenset({"owner", "group", "mode"})
+
+
+class OwnChanges:
+    """What the run has changed on one machine. It is false if that is nothing.
+
+    A task may edit a file of an archive whose own task does not run, as under `--tags` or in another playbook. The
+    archive's reading then takes over that one change. All else in it stays as it was, so that no edit by hand is
+    accepted unseen.
+
+    Attributes:
+        contents: By path, the digest that a file had when a task last reported it.
+        removed: The paths that a prune or an undo has removed or restored, in whole or in part.
+    """
+
+    def __init__(self) -> None:
+        self.contents: dict[str, str] = {}
+        self.removed: set[str] = set()
+        self._changed: defaultdict[str, set[str]] = defaultdict(set)  # the changed attributes, by path
+        self._changed_below: defaultdict[str, set[str]] = defaultdict(set)  # the same for all files below a directory
+        self._edited_from: dict[str, str] = {}  # by path: the digest of the content that the first edit has found
+
+    def __bool__(self) -> bool:
+        return bool(self._changed or self._changed_below or self._edited_from or self.removed)
+
+    def add(self, report: Report) -> None:
+        """Note what a task has reported."""
+        resource = report.resource
+        kind = report.key.kind
+        before = resource.before or {}
+        after = resource.after or {}
+        if digest := after.get("content" if kind == "path" else FILE_CONTENT):
+            self.contents[report.key.id.file] = digest
+        if not resource.changes:
+            return
+        if file := file_of(report):
+            self._edited_from.setdefault(file.identity, resource.edit[0])
+            self.contents[file.identity] = resource.edit[-1]
+        elif kind == "path":
+            path = report.key.identity
+            self._changed[path].update(name for name in _ALL if before.get(name) != after.get(name))
+            if resource.removes_directory:
+                self._changed_below[path].update(_ALL)
+            elif path + "/" in resource.writes and not resource.listing:  # `recurse`
+                self._changed_below[path].update(_ACCESS.intersection(report.claim.watched))
+        elif kind in ("acl", "patch"):
+            names = {"mode"} if kind == "acl" else {"type", "content"}
+            for written in resource.writes:
+                self._changed[written.rstrip("/")].update(names)
+                if written.endswith("/"):
+                    self._changed_below[written.rstrip("/")].update(names)
+
+    def add_written_tree(self, paths: Iterable[str]) -> None:
+        """Note that the files at `paths` were written anew."""
+        for path in paths:
+            self._changed[path].update(_ALL)
+
+    def add_removed(self, path: str) -> None:
+        """Note that a prune or an undo has removed or restored the file at `path`, or a part of it."""
+        self.removed.add(path)
+
+    def may_concern(self, path: str) -> bool:
+        """Whether the file at `path` was changed in any way."""
+        return path in self._edited_from or path in self.removed or bool(self.changed_attributes(path, None))
+
+    def has_reported(self, path: str, state: FileState | None) -> bool:
+        """Whether a task has reported the content that the file at `path` has in `state`."""
+        content = state and state[FILE_ATTRIBUTES.index("content")]
+        return bool(content) and self.contents.get(path, "").startswith(str(content))
+
+    def changed_attributes(self, path: str, content: object) -> set[str]:
+        """Return which attributes of the file at `path` were changed.
+
+        `content` is the digest that the file should have had before, or the start of it. An edit keeps the rest of the
+        file, with any change by hand. So it counts only if it has found that content.
+        """
+        names = set(self._changed.get(path, ()))
+        if isinstance(content, str) and content and self._edited_from.get(path, "").startswith(content):
+            names.add("content")
+        if self._changed_below:
+            for directory in _directories_above(path):
+                names.update(self._changed_below.get(directory, ()))
+        if "type" in names:
+            return set(_ALL)
+        if "target" in names:  # a manifest has a link's target as its content
+            names.add("content")
+        return names
+
+
+def _directories_above(path: str) -> Iterator[str]:
+    while (parent := posixpath.dirname(path)) != path:
+        yield parent
+        path = parent
+
+
+class TreeTasks(NamedTuple):
+    """What the tasks of an entry that have run manage below its directory.
+
+    Attributes:
+        listings: The `Resource.listing` of each task that has one.
+        listed: The attributes that they manage of the files in those listings.
+        below: The attributes that they set on all that is below the directory, as with `recurse`.
+        are_all: Whether all tasks of the entry have run.
+    """
+
+    listings: tuple[str, ...] = ()
+    listed: frozenset[str] = frozenset()
+    below: frozenset[str] = frozenset()
+    are_all: bool = False
+
+
+class Intact(NamedTuple):
+    """The `attributes` of a resource, and the `files` of its manifest, that had not drifted when the apply began.
+
+    `is_whole` says that no attribute had. `is_missing` says that the host lacked the resource, or all of its files.
+    """
+
+    attributes: frozenset[str] = frozenset()
+    files: frozenset[str] = frozenset()
+    is_whole: bool = False
+    is_missing: bool = False
+
+
+def managed_in_tree(claim: Claim) -> frozenset[str]:
+    """Return the attributes that `claim` manages of the files that its task writes into a tree."""
+    ignored = claim.lifecycle.get("ignore_changes")
+    if not claim.watched:
+        return frozenset()
+    return frozenset(FILE_ATTRIBUTES).difference(ignored if is_list(ignored) else ())
+
+
+def new_state(
+    entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim], own: OwnChanges, intact: Intact
+) -> Attributes | None:
+    """Return the state to expect of `entry` from now on. `ran` has the claims whose tasks have run."""
+    expected = expected_state(entry)
+    file = entry.key.id.file
+    # The attributes to take from the host.
+    names = {name for claim in ran for name in claim.watched} | intact.attributes
+    is_checked = (
+        bool(ran) or intact.is_whole
+    )  # whether to take from the host, too, that the resource exists or does not
+    if entry.key.kind == "path":
+        names |= own.changed_attributes(file, (expected or {}).get("content"))
+        if file in own.removed:  # a removal updates the entry's attributes, but not its old reading
+            names.update(Reading.of(entry).found or ())
+        is_checked |= "type" in names
+    elif kind_of(entry.key.kind).is_part and "content" in own.changed_attributes(file, None):  # the whole file is new
+        names.update(found or ())
+        is_checked = True
+    if expected is None or found is None or entry.attributes is None:
+        return found if is_checked else expected
+    if "type" in names and found.get("type") != expected.get("type"):
+        return found
+    state = {**expected, **{name: found[name] for name in names & found.keys()}}
+    if ran and entry.key.kind == "user" and "groups" in found and "groups" not in names:
+        state["groups"] = _groups(entry, expected, found, names)
+    if "content" in names and found.get("type") == "file" and "content" not in found:
+        state["content"] = None  # its user may not read it
+    return state
+
+
+def state_after_failure(entry: LedgerEntry, state: Attributes | None, lost: Attributes) -> Attributes | None:
+    """Return `state` without what a failed run has left behind, which no task and no earlier apply has vouched for.
+
+    `lost` has the former values of the attributes that a failed call has changed. The entry has their new values.
+    """
+    recorded, expected = entry.attributes, expected_state(entry)
+    if state is None or recorded is None:
+        is_vouched_for = state in (recorded, expected)
+        return state if is_vouched_for else recorded
+    vouched = {name: value for name, value in state.items() if value == (expected or {}).get(name)}
+    return {**recorded, **vouched, **lost}
+
+
+def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked: Collection[str]) -> list[str]:
+    """Return the groups of a user as they were `found`, apart from those that a task manages which has not run."""
+    watched = {name for claim in entry.claims for name in claim.watched}
+    if "groups" in watched:
+        return sorted(groups_of(expected) | (watched_groups(checked) & groups_of(found)))
+    unchecked = watched_groups(watched.difference(checked))
+    return sorted(groups_of(found) | (groups_of(expected) & unchecked))
+
+
+def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact) -> Manifest:
+    """Return the manifest that follows `old`, now that the host has reported `tree`."""
+    listed = {path for paths in tree.listed for path in paths}
+    below = set(tree.below)
+    # If all tasks have run and have listed their files, or manage none, nothing of the old manifest is needed.
+    if tasks.are_all and (tasks.listings or not tasks.listed):
+        old = {}
+    manifest: Manifest = {}
+    for path in listed.union(below, old):
+        earlier = old.get(path)
+        names: set[str] = set()  # the attributes to take from the host
+        if earlier is not None:
+            names = {name for name, value in zip(FILE_ATTRIBUTES, earlier, strict=True) if value is not None}
+            is_checked = path in intact.files or path in own.removed
+            if not is_checked:
+                names &= own.changed_attributes(path, earlier[FILE_ATTRIBUTES.index("content")])
+        if path in listed:
+            names |= tasks.listed
+        if path in below:
+            names |= tasks.below
+        if state := _file_state(earlier, tree, path, names):
+            manifest[path] = state
+    return manifest
+
+
+def _file_state(earlier: FileState | None, tree: TreeState, path: str, names: Collection[str]) -> FileState | None:
+    """Return the state of a file: the attributes `names` as the host has them, and the others as they were."""
+    if not names or path not in tree.states:
+        return earlier
+    state = tree.states[path]
+    if state is None:  # the file is gone
+        return None
+    kept = earlier or [None] * len(FILE_ATTRIBUTES)
+    return [new if name in names else old for name, old, new in zip(FILE_ATTRIBUTES, kept, state, strict=True)]
+
+
+def altered_files(
+    old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact
+) -> tuple[bool, list[str]]:
+    """Return whether files of a tree have changed after their task, and those that no earlier apply has shown."""
+    if not tasks.listings:
+        changed = [path for path in changed_files(old or {}, tree.states) if path in intact.files]
+        return bool(changed), changed
+    listed = [path for paths in tree.listed for path in paths]
+    missing = [path for path in listed if path in tree.states and tree.states[path] is None]
+    # `tree.later` has the files that have changed since their task listed them, each with the changed attribute.
+    is_altered = bool(missing or tree.later)
+    # A task that sets the owner of a whole tree has shown that in the plan. Its thousands of files would hide an edit.
+    later = [path for path, name in tree.later.items() if name == "content" or not own.may_concern(path)]
+    if old is None:
+        return is_altered, [*later, *missing]
+    since_last_apply = set(changed_files(old, tree.states))
+    later = [path for path in later if path in since_last_apply or path not in old]
+    return is_altered, [*later, *since_last_apply.intersection(missing)]

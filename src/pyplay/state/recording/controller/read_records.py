@@ -1,0 +1,381 @@
+"""Store which inputs a run had when it asked for a resource, so that a later prune notices if one is missing.
+
+A read record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each
+claim has the record of the last run that asked for the resource. Such a run is said to renew the claim, even if it
+changes nothing.
+
+A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
+because a prune uses a record only to find the inputs that are missing now. The prune follows those through
+`set_fact`, items and includes in its own plan (see `removal.orphans.uncertain_tasks`).
+
+Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
+a claim by `Claim.order`, a number that holds no secret and survives moves. There are four kinds of document:
+
+    RENEWALS    the records of one playbook on one machine; each has a "run", "checkout", "host" and its "claims",
+                the names of its "reads" and "tasks", and the flag "regrouped"
+    READS       a set of reads, named by its digest, so that hosts and runs share it
+    TASKS       the tasks that the project had, named likewise
+    SUPERSEDED  the records whose reads one run has changed, which an undo of that run brings back
+
+`Renewals` writes them during a run, and `ReadRecords` reads them for a prune.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from collections import defaultdict
+from functools import cache, cached_property
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs, read_log
+from pyplay.base.source.read_log import Read
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.walk import tasks_of
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
+from pyplay.ledger.drift import groups_of, watched_groups
+from pyplay.ledger.model import Transaction
+from pyplay.ledger.prefetch import in_groups, prefetched, with_documents
+from pyplay.ledger.selection import Entries, Selection
+from pyplay.state.plan.model.checkout import Checkout
+from pyplay.state.recording.worker.attachments import notes_of, reads_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.ledger.model import Claim, Document, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+    from pyplay.state.recording.worker.attachments import TaskReads
+    from pyplay.tasks.contract.messages import TaskResult
+
+_ALL_HOSTS = ""  # in place of a host's name
+
+
+class ReadRecord(NamedTuple):
+    """What one run read for one host.
+
+    Attributes:
+        run: The name of the run.
+        checkout: What the run was made from.
+        reads: The reads of variables, and of other sources that can vanish, as `portable` returns them.
+        conditions: The reads of conditions that may be the host's state, each with the digest of its condition.
+        tasks: The `task_digest` of each task that the project had.
+        regrouped: Whether a task such as `add_host` may have changed the groups.
+    """
+
+    run: str
+    checkout: Checkout
+    reads: frozenset[Read]
+    conditions: frozenset[tuple[str, Read]]
+    tasks: frozenset[str]
+    regrouped: bool
+
+
+class _HostReads(NamedTuple):
+    """The reads that may have decided something for one host."""
+
+    of_tasks: frozenset[TaskReads]
+    of_controller: frozenset[Read]
+
+
+def task_digest(task: Task) -> str:
+    """Return what identifies `task`. Its address is not enough: unnamed tasks inherit those of deleted ones."""
+    subjects = [task.args.get(option) for option in ("dest", "path", "name")]
+    texts = [text for text in (*subjects, task.loop, *task.when) if isinstance(text, str)]
+    return _digest([stable_address(task.address), *texts])[:10]
+
+
+def portable(read: Read, project: Project, root: str) -> Read:
+    """Return `read` without secrets, and with the paths that it would have in any checkout. `root` is this one's."""
+
+    def relative(text: str) -> str:
+        if text and text == project.extra_vars_files.get("playset_parameters"):
+            return "@(the playset's variables)"  # each sync writes them to a new temporary file
+        if text.startswith("@"):  # as in `-e @vars.yml`
+            return "@" + relative(inputs.abspath(text[1:]))
+        path = os.path.relpath(text, root) if text.startswith("/") else text
+        is_far_outside = path.startswith("../../")
+        return project.secrets.mask(text if is_far_outside else path)
+
+    group = {read_log.GROUP: read.name, read_log.MEMBERSHIP: read.source}.get(read.kind)
+    if group in project.inventory.unfilled:
+        # An inventory script has listed no hosts in the group. For a prune, it is a missing input.
+        read = read._replace(source="")
+    if read.source == read_log.EXTRA_VARS:
+        return read._replace(source=read.source + relative(project.extra_vars_files.get(read.name, "")))
+    is_label = read.source.startswith("(")  # such as "(fact)", and so no path
+    return Read(read.kind, relative(read.name), read.source if is_label else relative(read.source))
+
+
+def project_reads(project: Project) -> Iterator[Read]:
+    """Yield the reads that have decided which tasks the project has."""
+    yield from project.reads.parts.get(("imports",), ())
+    for role in project.loader.roles.values():
+        if role.entry != "main":  # it was loaded with `tasks_from`
+            continue
+        has_tasks = any(task.origin.path.startswith(f"{role.path}/tasks/") for task in tasks_of(role.tasks))
+        # A role loads without these files, as it does before its submodule is checked out.
+        for directory, has_content in {"tasks": has_tasks, "meta": bool(role.dependencies)}.items():
+            source = f"{role.path}/{directory}/main*" if has_content else ""
+            yield Read(read_log.ROLE_FILE, f"{directory}/main.yml of the role {role.name}", source)
+
+
+class _SharedDocuments:
+    """The READS and TASKS documents that one transaction refers to."""
+
+    def __init__(self, ledger: Ledger) -> None:
+        self._ledger = ledger
+        self._documents: dict[tuple[str, str], Document] = {}  # by kind and name
+
+    def add(self, kind: str, body: Any) -> str:
+        """Add the document with `body`, and return its name."""
+        name = _digest(body)
+        if (kind, name) not in self._documents:
+            self._documents[kind, name] = replace(self._ledger.document(kind, name), body=body)
+        return name
+
+    def add_merged_reads(self, stored_name: str, added_name: str) -> str:
+        """Add a copy of stored reads that also has the sources which have answered in added ones. Return its name."""
+        stored = self._ledger.document(READS, stored_name).body
+        added = self._documents[READS, added_name].body
+        reads = {Read(*fields) for fields in stored["reads"]}
+        reads.update(read for read in added["reads"] if read.source)
+        return self.add(READS, {**stored, "reads": sorted(reads)})
+
+    def unwritten(self) -> list[Document]:
+        """Return the documents that the ledger does not have yet."""
+        return [document for document in self._documents.values() if not document.version]
+
+
+class Renewals:
+    """Collects what a run of `stack` reads, and which claims it makes or renews."""
+
+    def __init__(self, project: Project, ledger: Ledger, stack: str, run: str, checkout: Checkout) -> None:
+        self._project = project
+        self._ledger = ledger
+        self._stack = stack
+        self._run = run
+        self._checkout = checkout
+        self._distinct: dict[TaskReads, TaskReads] = {}  # so that hosts share equal values
+        self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host, or under _ALL_HOSTS
+        self._asked_for: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
+        # By scope, the `Claim.order` of the claims that keep their older records. That includes the claims which this
+        # run has pruned, since an undo may bring them back.
+        self._not_asked_for: defaultdict[str, set[int]] = defaultdict(set)
+
+    def add(self, task: Task, result: TaskResult) -> None:
+        """Collect the reads and claims of `result`."""
+        reads = reads_of(result)
+        notes = notes_of(result)
+        # What such a task reads may decide for any host. One that `regroups`, such as `add_host`, changes the groups.
+        affects_others = task.run_once or task.delegate_facts or traits_of(task.resolved_action).regroups
+        host = _ALL_HOSTS if affects_others else result.host
+        self._reads[host].add(self._distinct.setdefault(reads, reads))
+        if notes is None:
+            return
+        for report in notes.reports:
+            self._asked_for[report.key.scope].add(hash((report.key, report.claim.claimant)))
+        for key, claimant in notes.confirmed:  # claims that the ledger holds already
+            self._asked_for[key.scope].add(hash((key, claimant)))
+
+    def write(self) -> None:
+        """Write this run's read records, after the claims that it has asked for. Raises LedgerError."""
+        update(self._ledger, self._transaction)
+
+    def _transaction(self) -> Transaction:
+        shared = _SharedDocuments(self._ledger)
+        tasks = self._project.loader.tasks.values()
+        tasks_name = shared.add(TASKS, sorted(set(map(task_digest, tasks))))
+        regrouped = any(traits_of(task.resolved_action).regroups for task in tasks)
+        checkout = self._checkout._replace(root="")
+        of_this_run = {"run": self._run, "checkout": checkout, "tasks": tasks_name, "regrouped": regrouped}
+
+        # Most hosts have read the same, so each distinct document is made only once.
+        add_merged_reads = cache(shared.add_merged_reads)
+
+        @cache
+        def add_reads(reads: _HostReads) -> str:
+            return shared.add(READS, self._document_body(reads))
+
+        transaction = Transaction()
+        superseded: dict[str, list[Any]] = {}
+        for scope, view in self._scopes():
+            document = view.document(RENEWALS, dumps([self._stack, scope]))
+            stored_records: list[Any] = document.body or []
+            older_records, claims_asked_for = self._take_out_asked_for(view, scope, stored_records)
+            records: list[Any] = []
+            # A claim that was not asked for may still be wanted, by a task that has moved into a role or got another
+            # condition. So its record gains the sources of this run.
+            for record in older_records:
+                reads_name = add_reads(self._reads_for(record["host"]))
+                records.append({**record, "reads": add_merged_reads(record["reads"], reads_name)})
+            for host, claims in claims_asked_for.items():
+                reads_name = add_reads(self._reads_for(host))
+                records.append({**of_this_run, "host": host, "reads": reads_name, "claims": claims})
+            if records != stored_records:
+                transaction.put.append(replace(document, body=records))
+            if earlier_records := _with_other_reads(stored_records, records):
+                superseded[document.name] = earlier_records
+        saved = self._ledger.document(SUPERSEDED, self._run)
+        if superseded and saved.body is None:  # a run writes again after the handlers of its prune
+            transaction.put.append(replace(saved, body=superseded))
+        transaction.put.extend(shared.unwritten())
+        return transaction
+
+    def _scopes(self) -> Iterator[tuple[str, Ledger]]:
+        """Yield the stack's scopes, each with a view that has its records, and its entries if this run needs them."""
+        for group in in_groups(self._ledger.scopes(self._stack)):
+            records = {(RENEWALS, dumps([self._stack, scope])) for scope in group}
+            selection = Selection(self._asked_for.keys() & group, Entries.WITHOUT_MEMBERS, documents=records)
+            view = prefetched(self._ledger, selection)
+            for scope in group:
+                yield scope, view
+
+    def _take_out_asked_for(
+        self, view: Ledger, scope: str, records: list[Any]
+    ) -> tuple[list[Any], Mapping[str, list[int]]]:
+        """Return what remains of the older `records` of `scope`, and by host the claims that get a new one."""
+        if scope not in self._asked_for:
+            return records, {}
+        with_record = {order for record in records for order in record["claims"]}
+        asked_for = defaultdict[str, list[int]](list)
+        not_asked_for = self._not_asked_for[scope]
+        for entry in view.entries_without_members(scope).values():
+            not_asked_for.update(claim.order for claim in entry.ended)
+            has_unasked_groups = _has_unasked_groups(entry)
+            for claim in entry.claims:
+                was_asked_for = hash((entry.key, claim.claimant)) in self._asked_for[scope]
+                needs_older_record = has_unasked_groups and claim.order in with_record
+                if was_asked_for and not needs_older_record:
+                    asked_for[claim.host].append(claim.order)
+                    not_asked_for.discard(claim.order)
+                else:
+                    not_asked_for.add(claim.order)
+        return restricted_to(records, not_asked_for), asked_for
+
+    @cached_property
+    def _controller_reads(self) -> Mapping[str, set[Read]]:
+        """What the controller has read, by host or under _ALL_HOSTS."""
+        project = self._project
+        reads = defaultdict[str, set[Read]](set)
+        reads[_ALL_HOSTS].update(project_reads(project))
+        extra_vars_files = (text for text in project.request.extra_vars if text.startswith("@"))
+        reads[_ALL_HOSTS].update(Read(read_log.OPTION, text) for text in extra_vars_files)
+        for read_for, logged in project.reads.parts.items():
+            match read_for:
+                case ("vars_files" | "meta", _, host):
+                    reads[host] |= logged
+                case _:
+                    reads[_ALL_HOSTS] |= logged
+        return reads
+
+    def _reads_for(self, host: str) -> _HostReads:
+        """Return the reads of `host`, and those of the hosts whose `hostvars` it has read."""
+        hosts = {_ALL_HOSTS, host}
+        for task_reads in self._reads[_ALL_HOSTS] | self._reads[host]:
+            hosts.update(read.name for read in task_reads.all if read.kind == read_log.HOST)
+        return _HostReads(
+            of_tasks=frozenset(task_reads for name in hosts for task_reads in self._reads[name]),
+            of_controller=frozenset(read for name in hosts for read in self._controller_reads[name]),
+        )
+
+    def _document_body(self, host_reads: _HostReads) -> dict[str, Any]:
+        """Return the body of a READS document. `ReadRecord` describes its two keys."""
+        project = self._project
+        root = self._checkout.root
+        reads = set(host_reads.of_controller)
+        conditions = set[tuple[str, ...]]()
+        for task_reads in host_reads.of_tasks:
+            reads |= task_reads.all
+            for condition_digest, read in task_reads.conditions:
+                may_be_state = read.kind == read_log.STATE or read.source in (read_log.TASK, read_log.FACT)
+                if may_be_state:
+                    conditions.add((condition_digest, *portable(read, project, root)))
+        stored_reads = {portable(read, project, root) for read in reads if _is_stored(read)}
+        return {"reads": sorted(stored_reads), "conditions": sorted(conditions)}
+
+
+def restricted_to(records: list[Any], claims: set[int]) -> list[Any]:
+    """Return those of the stored `records` that have one of `claims`, without their other claims."""
+    restricted = ({**record, "claims": sorted(claims.intersection(record["claims"]))} for record in records)
+    return [record for record in restricted if record["claims"]]
+
+
+def _with_other_reads(old: list[Any], new: list[Any]) -> list[Any]:
+    """Return the `old` records of the claims whose reads differ in the `new` ones. In most runs there are none."""
+    new_reads = {order: record["reads"] for record in new for order in record["claims"]}
+    claims = {order for record in old for order in record["claims"] if new_reads.get(order) != record["reads"]}
+    return restricted_to(old, claims)
+
+
+def _is_stored(read: Read) -> bool:
+    """Whether a later prune compares `read`. An undefined variable counts, so that it is not taken for a new typo."""
+    return read.kind not in (read_log.STATE, read_log.HOST, read_log.LOOP_ITEM.kind) and read.source != read_log.MAGIC
+
+
+def _has_unasked_groups(entry: LedgerEntry) -> bool:
+    """Whether `entry` is a user who was given groups that no task asks for any more.
+
+    A prune may take those back, and needs the record of the run that did ask for them.
+    """
+    if entry.key.kind != "user" or "groups" in entry.secret or not entry.run:  # without `run`, nothing was ever changed
+        return False
+    watched = {name for claim in entry.claims for name in claim.watched}
+    granted = groups_of(entry.attributes or {}) - groups_of(entry.original or {})
+    return "groups" not in watched and not granted <= watched_groups(watched)
+
+
+class ReadRecords:
+    """Finds the record of a claim in `ledger`."""
+
+    def __init__(self, ledger: Ledger) -> None:
+        self._ledger = ledger
+        self._of_scope = cache(self._load_scope)
+        self._reads = cache(self._load_reads)
+        self._tasks = cache(self._load_tasks)
+
+    def expect(self, stack: str, scopes: Iterable[str]) -> None:
+        """Read the records of `stack` in `scopes` together, as soon as one of them is needed."""
+        self._ledger = with_documents(self._ledger, RENEWALS, (dumps([stack, scope]) for scope in scopes))
+
+    def of(self, entry: LedgerEntry, claim: Claim) -> ReadRecord | None:
+        """Return the record of `claim`. There is none if it was imported, or made by a release before 0.4."""
+        stored = self._of_scope(claim.stack, entry.key.scope).get(claim.order) or self._moved.get(claim.order)
+        if stored is None:
+            return None
+        reads, conditions = self._reads(stored["reads"])
+        checkout, tasks = Checkout(*stored["checkout"]), self._tasks(stored["tasks"])
+        regrouped = stored.get("regrouped", True)  # ledger 9 does not say
+        return ReadRecord(stored["run"], checkout, reads, conditions, tasks, regrouped)
+
+    @cached_property
+    def _moved(self) -> dict[int, Any]:
+        """All records. Before schema 10, those of a renamed stack or host stayed under the old name."""
+        return _by_claim(self._ledger.documents(RENEWALS))
+
+    def _load_scope(self, stack: str, scope: str) -> dict[int, Any]:
+        return _by_claim([self._ledger.document(RENEWALS, dumps([stack, scope]))])
+
+    def _load_reads(self, name: str) -> tuple[frozenset[Read], frozenset[tuple[str, Read]]]:
+        body = self._ledger.document(READS, name).body
+        conditions = frozenset((digest, Read(*read)) for digest, *read in body["conditions"])
+        return frozenset(Read(*read) for read in body["reads"]), conditions
+
+    def _load_tasks(self, name: str) -> frozenset[str]:
+        return frozenset(self._ledger.document(TASKS, name).body)
+
+
+def _by_claim(documents: Iterable[Document]) -> dict[int, Any]:
+    """Return the newest record of each claim in the RENEWALS `documents`, by `Claim.order`."""
+    records = [record for document in documents for record in document.body or ()]
+    records.sort(key=lambda record: record["run"])
+    return {order: record for record in records for order in record["claims"]}
+
+
+def _digest(value: Any) -> str:
+    return hashlib.sha256(dumps(value).encode()).hexdigest()[:20]

@@ -1,0 +1,30 @@
+"""Track the stacks that have not run on a host since it was rebuilt. `ledger.machines` sets `rebuilt_since`."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.history.findings import DRIFT, Finding
+from pyplay.ledger.documents import PROJECTS
+from pyplay.ledger.host_records import edit_records, no_longer_rebuilt, read_records
+from pyplay.run.stack_names import playbooks_of_stack
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+
+
+def forget_rebuilt(ledger: Ledger, stack: str, hosts: Collection[str] | None) -> None:
+    """Record that `hosts` do not lack `stack`, or with None, that no host does. Raises LedgerError."""
+    edit_records(ledger, stack, no_longer_rebuilt(hosts))
+
+
+def findings_of_rebuilt(project: Project, ledger: Ledger, stack: str, hosts: Collection[str]) -> Iterator[Finding]:
+    """Yield for the status which other playbooks than those of `stack` must still run on `hosts`."""
+    for record in read_records(ledger, None):
+        other, host = record.stack, record.host
+        if record.rebuilt_since and host in hosts and other != stack:
+            for playbook in playbooks_of_stack(project, other, ledger.document(PROJECTS, other).body or ()):
+                yield Finding(*playbook, host, str(project.identities.of(host)), DRIFT, "replaced", 0)

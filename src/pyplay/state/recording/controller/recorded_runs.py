@@ -1,0 +1,180 @@
+"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`.
+
+Each run gets a document that says who ran what, and when. `pyplay undo` finds a run's changes by its name. `Recording`
+writes that document, and sets up the `LedgerRecorder` that writes the resources in between.
+
+`join_stack` checks and records which project a stack belongs to, and which key the workspace has.
+"""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Severity
+from pyplay.ledger.documents import new_run, update
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.location import origin_of_run
+from pyplay.ledger.locks import Locks, now
+from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.old_secrets import adding_secrets
+from pyplay.ledger.projects import record_project
+from pyplay.ledger.runs import amended
+from pyplay.report.shown import one_line
+from pyplay.run.console import write_err
+from pyplay.state.recording.controller.last_declared import ClaimId, WantingRun, wanted_document
+from pyplay.state.recording.controller.ledger_recorder import LedgerRecorder
+from pyplay.state.recording.controller.opening import (
+    check_stack,
+    is_new_workspace,
+    key_problem,
+    record_key,
+)
+from pyplay.state.recording.controller.read_records import Renewals
+from pyplay.state.recording.controller.rollouts import RolloutRecorder, latest_rollouts
+from pyplay.state.recording.controller.sources import record_sources, sources_digest, sources_of
+from pyplay.state.recording.controller.used_secrets import noting_secrets
+from pyplay.state.recording.git import git_of
+from pyplay.state.recording.worker.ledger_view import LedgerView
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Generator, Iterable
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.rollout import Rollout
+    from pyplay.state.plan.model.steps import Basis
+
+
+class Recording:
+    """The ledger's record of one run.
+
+    `run` is the run's name. `recorder` observes the scheduler and records the results. `basis` says from which project,
+    checkout and inventory sources a plan was made. Those are recorded instead of the current ones, since a saved plan
+    may be applied in another directory.
+    """
+
+    def __init__(
+        self,
+        project: Project,
+        ledger: Ledger,
+        stack: str,
+        operation: str,
+        locks: Locks | None = None,
+        *,
+        basis: Basis | None = None,
+    ) -> None:
+        ledger.codec.digest(None, secret=True)  # fail on an unavailable key before a host is changed
+        self._sources = sources_of(project) if basis is None or basis.sources is None else basis.sources
+        origin = origin_of_run(project.settings, project.request)
+        if basis and basis.project:
+            origin = origin | {"project": basis.project}
+        self._document = new_run(stack, operation, project.run_id, sources=sources_digest(self._sources), **origin)
+        self._project = project
+        self._secrets = project.secrets
+        self._rollouts: RolloutRecorder | None = None  # set by `observing`
+        self.ledger = ledger
+        self.stack = stack
+        self.run = self._document.name
+        self.planned_serial = basis.serial if basis else 0  # the ledger's count of writes when the plan was made
+        self._checkout = basis.checkout if basis and basis.checkout else git_of(project).checkout()
+        self.recorder = LedgerRecorder(
+            LedgerView(ledger, stack, records=True, run=self.run, sources=sources_digest(self._sources)),
+            ledger,
+            self.run,
+            project.warn,
+            locks,
+            log=project.reads,
+            renewals=Renewals(project, ledger, stack, self.run, self._checkout),
+        )
+
+    @contextmanager
+    def observing(self, observer: Observer) -> Generator[Observer]:
+        """Yield the observer that records the run, in place of `observer`."""
+        self._rollouts = RolloutRecorder(observer, self.ledger, self.run, self._secrets.mask)
+        with (
+            noting_secrets(self._project, self.ledger, self._rollouts) as noting,
+            self.recorder.observing(noting) as combined,
+        ):
+            yield combined
+
+    def maybe_drained(self) -> list[str]:
+        """Return the hosts that the run has left in the middle of a rolling play."""
+        return self._rollouts.maybe_drained if self._rollouts else []
+
+    def rollouts(self) -> list[Rollout]:
+        """Return the rollouts of the run's plays so far, followed by the latest ones of the stack's other plays."""
+        own = self._rollouts.rollouts if self._rollouts else {}
+        earlier = latest_rollouts(self.ledger, self.stack)
+        return [*own.values(), *(rollout for rollout in earlier if rollout.play not in own)]
+
+    def throttle_of(self, play: str) -> int:
+        """Return the `throttle` of the play at the address `play`, which has begun."""
+        return self._rollouts.rollouts[play].throttle if self._rollouts else 0
+
+    def begin(self, actions: Iterable[str] = (), loaded: Iterable[str] | None = None) -> None:
+        """Record that the run has begun. An apply passes the first value of `RunRecord.loaded`.
+
+        `actions` names the tasks without an undo. If the run does not end with all its results, they may have run.
+        """
+        body = dict(self._document.body)
+        if names := sorted(set(map(self._secrets.mask, actions))):
+            body["open_actions"] = names
+        if loaded is not None:
+            body["loaded"] = sorted(loaded)
+        document = replace(self._document, body=body)
+        update(self.ledger, lambda: Transaction(put=[document, *adding_secrets(self.ledger, self._secrets)]))
+        record_sources(self.ledger, self._sources)
+
+    def want(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> None:
+        """Record that the run, which has begun, wants all that is recorded for `hosts`, except for `unwanted`.
+
+        An older plan or checkout then cannot prune those resources (see `last_declared`).
+        """
+        update(self.ledger, lambda: Transaction(put=[self._wanted(hosts, unwanted)]))
+
+    def _wanted(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> Document:
+        run = WantingRun(self.run, self.ledger.serial(), self._checkout._replace(root=""))
+        return wanted_document(self.ledger, self.stack, run, hosts, unwanted)
+
+    def end(self, *, wants_all: bool = False) -> None:
+        """Record the end time of the run, and which resources it saw and changed.
+
+        With `wants_all`, the same write does what `want` does. A run without a plan knows its hosts only now.
+        """
+        recorder = self.recorder
+        fields = self._rollouts.fields if self._rollouts else {}
+        if recorder.has_all_results:
+            fields["open_actions"] = None
+
+        def build_transaction() -> Transaction:  # another controller may trim the run at any time
+            ended = amended(self.ledger, self.run, ended=now(), seen=recorder.seen, changed=recorder.changed, **fields)
+            wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
+            return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
+
+        update(self.ledger, build_transaction)
+
+
+def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
+    """Record that the project `owner` uses `stack`.
+
+    Raises LedgerError if the stack is another project's, or if the ledger has another key. A plain run is
+    only warned of the key, because playbooks must work without the ledger.
+    """
+    check_stack(project, ledger, stack, owner)
+    problem = key_problem(ledger)
+    if problem:
+        if not is_plain:
+            raise LedgerError([problem])
+        project.warn(replace(problem, severity=Severity.WARNING))
+    is_new = is_new_workspace(ledger)
+    record_project(ledger, stack, owner)
+    if not problem:
+        record_key(ledger)
+    if is_new:
+        write_err(
+            one_line(f"Created the workspace {ledger.workspace}; `pyplay ledger workspaces` lists all workspaces.")
+            + "\n"
+        )

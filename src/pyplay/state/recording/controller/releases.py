@@ -1,0 +1,277 @@
+"""Choose the runs that a rollback takes back, and the revision with which it does so on each host.
+
+A *release* is an apply that had a new revision or changed a resource, together with its canaries and the failed
+attempts before it. Any other earlier apply stays, even if it was partial. A rollback is never a release: on the hosts
+that it has `returned`, it and the runs that it `takes_back` cancel each other. If it has left a remainder, they do so
+only once another apply follows, so that a repeated rollback does not go further back.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger import intents
+from pyplay.ledger.documents import INTENT
+from pyplay.ledger.model import CONTROLLER
+from pyplay.ledger.revisions import has_revision
+from pyplay.state.recording.controller.net_changes import NetChanges
+from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.recording.controller.rollouts import unfinished_of
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping, Sequence
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.store.sql import Ledger
+
+
+class _Attempt(NamedTuple):
+    """A `run` on those of its `hosts` from which no rollback has taken it back.
+
+    It `is_new` if one of them had another revision before, or none.
+    """
+
+    run: RunRecord
+    hosts: set[str]
+    is_new: bool = False
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether it has failed, or was undone. A run without a revision does not say."""
+        return bool(self.run.revision) and (self.run.undone or not self.run.succeeded)
+
+    @property
+    def completed(self) -> set[str]:
+        """The hosts to which it has brought its revision."""
+        return set() if self.has_failed else self.hosts.difference(self.run.incomplete)
+
+
+class Subject:
+    """What a rollback takes back, among the `runs` of one stack.
+
+    Attributes:
+        taken: The hosts of each run that is taken back, by its name. A run that is cancelled already has none.
+        release: The newest apply of the release, unless a run is `named`.
+        named: The run to which the user has asked to return, if any.
+        selection: The options that select the tasks of the rollback, such as `tags`.
+    """
+
+    def __init__(
+        self,
+        ledger: Ledger,
+        runs: Sequence[RunRecord],
+        taken: Mapping[str, set[str]],
+        earlier: Sequence[_Attempt],
+        *,
+        release: RunRecord | None = None,
+        named: RunRecord | None = None,
+    ) -> None:
+        self._ledger, self.runs, self.taken = ledger, runs, taken
+        self.release, self.named = release, named
+        self.taken_runs = [run for run in runs if taken.get(run.name)]
+        self.selection = _common_selection(self.taken_runs or filter(None, [named]))
+        self._good = [each for each in reversed(earlier) if each.run.revision and not taken.get(each.run.name)]
+        if named:
+            self._good.insert(0, _Attempt(named, _meant_for(named)))
+        self._changes_by_run: dict[str, NetChanges] = {}
+
+    @property
+    def hosts(self) -> set[str]:
+        """The hosts that are returned."""
+        return (_meant_for(self.named) if self.named else set[str]()).union(*self.taken.values())
+
+    @property
+    def unrecorded_hosts(self) -> set[str]:
+        """The hosts of the runs whose records have expired."""
+        return {host for run in self.taken_runs if run.trimmed for host in self.taken[run.name]}
+
+    def changes(self, hosts: Collection[str]) -> NetChanges:
+        """Return what is taken back on `hosts`."""
+        return NetChanges(self._ledger, {run: own.intersection(hosts) for run, own in self.taken.items()})
+
+    def changes_of(self, run: RunRecord) -> NetChanges:
+        """Return all that `run` has changed."""
+        if run.name not in self._changes_by_run:
+            self._changes_by_run[run.name] = NetChanges(self._ledger, {run.name: _meant_for(run)})
+        return self._changes_by_run[run.name]
+
+    def targets(self, changes: NetChanges) -> dict[str, RunRecord]:
+        """Return for each host that has one the last successful apply that ran the tasks which made `changes`."""
+        witnesses: defaultdict[str, set[str]] = defaultdict(set)  # by host, runs that ran one of those tasks
+        for goal in changes.goals.values():
+            if previous := goal.records[0].previous:
+                witnesses[goal.claim.host].update((previous.run, *(claim.run for claim in previous.claims)))
+        actions = _digests_by_task(changes.actions)
+
+        def has_run_tasks(run: RunRecord, host: str) -> bool:
+            if _covers(run.selection, self.selection) or run.name in witnesses[host]:
+                return True
+            own = _digests_by_task(each for each in self.changes_of(run).actions if each.claims[0].host == host)
+            return any(actions.get(task, digests) != digests for task, digests in own.items())
+
+        targets: dict[str, RunRecord] = {}
+        completed = [(each.run, each.hosts if each.run is self.named else each.completed) for each in self._good]
+        for host in self.hosts:
+            good = [run for run, hosts in completed if host in hosts]
+            if good:
+                targets[host] = next((run for run in good if has_run_tasks(run, host)), good[0])
+        return targets
+
+    def affected_hosts(self, changes: NetChanges, targets: Mapping[str, RunRecord]) -> set[str]:
+        """Return the hosts on which the runs have changed a resource, run a new action, or stopped halfway."""
+        hosts = changes.changed_hosts
+        known = {
+            name: {(each.claims[0].host, digest_of(each)) for each in self.changes_of(run).actions}
+            for name, run in {run.name: run for run in targets.values()}.items()
+        }
+        for action in changes.actions:
+            host, digest = action.claims[0].host, digest_of(action)
+            if not (digest and host in targets and (host, digest) in known[targets[host].name]):
+                hosts.add(host)
+        started = {record.entry.last_claims[0].host for record in changes.records}
+        for run in self.taken_runs:
+            hosts.update(started.intersection(set[str]().union(*unfinished_of(self._ledger, run).values())))
+        for document in self._ledger.documents(INTENT):
+            entries = (intent.entry for intent in intents.read(self._ledger, document))
+            hosts.update(each.claims[0].host for each in entries if each.run in self.taken)
+        return (hosts | self.unrecorded_hosts) & self.hosts
+
+    def members(self, target: RunRecord) -> set[str]:
+        """Return the hosts that belong to the plays when the revision of `target` runs."""
+        return self.hosts.union(*(_meant_for(run) for run in self.runs if run.revision == target.revision))
+
+
+def digest_of(action: LedgerEntry) -> str:
+    """Return the digest of the module and arguments of `action`, or "" if its record has none."""
+    return str((action.attributes or {}).get("digest", ""))
+
+
+def _digests_by_task(actions: Iterable[LedgerEntry]) -> dict[tuple[str, str], set[str]]:
+    digests: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+    for action in actions:
+        digests[action.claims[0].host, stable_address(action.claims[0].address)].add(digest_of(action))
+    return dict(digests)
+
+
+def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
+    """Return the newest release among the `runs` of a stack, if there is one. The newest apply counts if it failed."""
+    attempts = _attempts(runs)
+    applies = [each for each in attempts if each.run.operation == "apply" and each.hosts and not each.run.rolls_back_to]
+    newest = next((each for each in reversed(applies) if _is_release(ledger, each, is_last=each is applies[-1])), None)
+    if newest is None:
+        return None
+    earlier = attempts[: attempts.index(newest)]
+    is_update = any(not _managed(newest.hosts).isdisjoint(each.completed) for each in earlier)
+    hosts, taken = _managed(newest.hosts), {newest.run.name: newest.hosts}
+    staying: defaultdict[str, list[Mapping[str, Any]]] = defaultdict(list)  # by host, the selections of good applies
+    for each in reversed(earlier):
+        run = each.run
+        own = {host for host in each.hosts if not any(_covers(later, run.selection) for later in staying[host])}
+        is_related = _covers(run.selection, newest.run.selection) or _covers(newest.run.selection, run.selection)
+        is_failed_attempt = each.has_failed and is_related and not hosts.isdisjoint(own)
+        if own and (is_failed_attempt or (is_update and _is_canary(each, newest))):
+            taken[run.name] = own
+            hosts = hosts | _managed(own)
+        else:
+            for host in each.completed:
+                staying[host].append(run.selection)
+    reached = set[str]().union(*taken.values())
+    for each in attempts:
+        is_later = each.run.name > newest.run.name and each.run.operation == "apply"
+        if is_later or not each.hosts:
+            taken[each.run.name] = each.hosts & reached
+    return Subject(ledger, runs, taken, earlier, release=newest.run)
+
+
+def runs_after(ledger: Ledger, runs: Sequence[RunRecord], named: RunRecord) -> Subject:
+    """Return the runs that follow `named`. Those that are about other hosts, as of another environment, stay."""
+    later = _attempts([run for run in runs if run.name > named.name])
+    hosts = _managed(set[str]().union(*(_meant_for(run) for run in runs if run.revision == named.revision)))
+    while more := set[str]().union(*(_managed(each.hosts) for each in later if hosts & _managed(each.hosts))) - hosts:
+        hosts |= more
+    taken = {each.run.name: each.hosts for each in later if not each.hosts or hosts & _managed(each.hosts)}
+    return Subject(ledger, runs, taken, _attempts([run for run in runs if run.name < named.name]), named=named)
+
+
+def _attempts(runs: Sequence[RunRecord]) -> list[_Attempt]:
+    names = {run.name for run in runs}
+    cancelled: defaultdict[str, set[str]] = defaultdict(set)
+    last_apply = max((run.name for run in runs if run.operation == "apply" and not run.rolls_back_to), default="")
+    for run in reversed([run for run in runs if not (run.has_remainder and run.name > last_apply)]):
+        taken_back, returned = run.takes_back, set(run.returned)
+        if run.rolls_back_to and taken_back is None:  # the record of release 0.10 has neither
+            taken_back = [name for name in names if run.rolls_back_to < name < run.name]
+            returned = set(run.seen).difference(run.incomplete) if run.rolls_back_to in names else set[str]()
+        if taken_back is not None and names.issuperset(taken_back):
+            returned -= cancelled[run.name]
+            for name in (*taken_back, run.name):
+                cancelled[name] |= returned
+            if not run.incomplete and run.succeeded:
+                cancelled[run.name] |= _meant_for(run)
+    attempts: list[_Attempt] = []
+    revisions: dict[str, str] = {}  # by host
+    for run in runs:
+        attempt = _Attempt(run, _meant_for(run) - cancelled[run.name])
+        is_new = any(revisions.get(host) != run.revision for host in attempt.completed or attempt.hosts)
+        attempts.append(attempt._replace(is_new=is_new))
+        if run.operation == "apply":
+            revisions |= dict.fromkeys(attempt.completed, run.revision)
+    return attempts
+
+
+def _is_release(ledger: Ledger, attempt: _Attempt, *, is_last: bool) -> bool:
+    if attempt.is_new or (is_last and attempt.has_failed):
+        return True
+    return attempt.run.may_have_changed and bool(NetChanges(ledger, {attempt.run.name: attempt.hosts}).changed_hosts)
+
+
+def _is_canary(attempt: _Attempt, release: _Attempt) -> bool:
+    """Whether `attempt` has tried `release` on some hosts. A release without a new revision has a moving source."""
+    if (attempt.run.revision, attempt.run.selection) != (release.run.revision, release.run.selection):
+        return False
+    if release.is_new:
+        return not attempt.completed >= release.hosts
+    return attempt.hosts < release.hosts and not attempt.is_new
+
+
+def _meant_for(run: RunRecord) -> set[str]:
+    return {*run.seen, *run.incomplete}
+
+
+def _managed(hosts: set[str]) -> set[str]:
+    """Return `hosts` without the controller, which all deployments share, unless it is the only one."""
+    return hosts - {CONTROLLER} or hosts
+
+
+def _covers(wider: Mapping[str, Any], narrower: Mapping[str, Any]) -> bool:
+    """Whether the selection `wider` is known to have all tasks of `narrower`."""
+    has_only_tags = list(wider) == list(narrower) == ["tags"]
+    return wider in ({}, narrower) or (has_only_tags and set(wider["tags"]).issuperset(narrower["tags"]))
+
+
+def _common_selection(runs: Iterable[RunRecord]) -> Mapping[str, Any]:
+    """Return a selection that has the tasks of all `runs`."""
+    selections = [run.selection for run in runs]
+    if all(list(each) == ["tags"] for each in selections):
+        return {"tags": sorted({tag for each in selections for tag in each["tags"]})}
+    return selections[0] if all(each == selections[0] for each in selections) else {}
+
+
+def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None) -> str:
+    """Return the command that takes back the release of `run`, or "" if the ledger has no revision for that."""
+    runs = [each for each in runs_by_stack(ledger).get(stack, ()) if each.name <= run]
+    subject = newest_release(ledger, runs)
+    targets = subject.targets(subject.changes(())) if subject else {}
+    if not (subject and any(has_revision(ledger, name) for name in {each.revision for each in targets.values()})):
+        return ""
+    names = [each.name for each in subject.taken_runs]
+    before = (each for each in reversed(runs) if each.name < names[0] and each.revision and each.succeeded)
+    named = next((each for each in before if not _managed(_meant_for(each)).isdisjoint(subject.hosts)), None)
+    # A name says the same whatever is applied next. But it cannot skip a good apply between two attempts.
+    is_equal = named and [each.name for each in runs_after(ledger, runs, named).taken_runs] == names
+    words = (named.name,) if named and is_equal else ()
+    return shlex.join(("pyplay", "rollback", *words, *(("--workspace", workspace) if workspace else ())))

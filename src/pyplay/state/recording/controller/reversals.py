@@ -1,0 +1,150 @@
+"""Recognize the changes that a later task of the same apply reverses, such as a drain and the return to service.
+
+An apply notes each resource that it changes and then restores. In the next plan, the same steps are standing if they
+have the same arguments and order, and start from the same state. The plan's own prediction would be no evidence,
+since a command between them makes it uncertain.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.codec import dumps, portable_arguments
+from pyplay.ledger.host_records import Edit, HostRecord
+from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Verdict
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Sequence
+
+    from pyplay.ledger.codec import RowCodec
+    from pyplay.ledger.model import Key
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.state.plan.model.steps import Step
+
+
+def _subject_of(host: str, step: Step, resource: Resource) -> Key:
+    """Return the key of `resource`, or of its file if it is a line or a block."""
+    key = key_of(host, step, resource)
+    return key._replace(kind="path", identity=key.id.file) if key.kind == "part" else key
+
+
+def _state_before(resource: Resource) -> str:
+    """Return the state before a change. If only a file's text changes, that is the digest of the text."""
+    before = resource.before or {}
+    return before.get(FILE_CONTENT) or (before["content"] if _changes_only_text(resource) else dumps(resource.before))
+
+
+def _transition_of(resource: Resource) -> Sequence[str]:
+    """Return the states of the subject before and after a change that has been made."""
+    if resource.edit:
+        return resource.edit
+    after = resource.after or {}
+    return _state_before(resource), after["content"] if _changes_only_text(resource) else dumps(resource.after)
+
+
+def _changes_only_text(resource: Resource) -> bool:
+    before, after = resource.before or {}, resource.after or {}
+    differing = {name for name in after if before.get(name) != after[name]}
+    return resource.id.kind == "path" and "content" in before and differing == {"content"}
+
+
+def _inputs_of(step: Step) -> str:
+    calls = [(call.module, portable_arguments(call.args)) for call in step.calls if call.resources]
+    text = ascii([stable_address(step.address), step.key, step.scope, dict(step.route), calls])
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def _digest(codec: RowCodec, inputs: str, states: Iterable[str]) -> str:
+    return codec.digest([inputs, *states], secret=True)[:20]
+
+
+class _Change(NamedTuple):
+    """A step of `host`. For each of its subjects, `lacked` says whether the step's line or block was missing."""
+
+    host: str
+    inputs: str
+    lacked: dict[Key, bool]
+
+
+class AppliedReversals:
+    """Follows the steps of an apply."""
+
+    def __init__(self, codec: RowCodec) -> None:
+        self._codec = codec
+        self._changes: list[_Change] = []
+        self._states: defaultdict[Key, list[tuple[int, str]]] = defaultdict(list)  # before each change, by subject
+        self._restored: dict[tuple[int, Key], str] = {}  # by change and subject, the state to which that has returned
+
+    def add(self, host: str, steps: Iterable[Step]) -> None:
+        """Note the changes among the `steps` that `host` has run."""
+        for step in steps:
+            changed = [resource for resource in step.resources if resource.changes]
+            if step.verdict is not Verdict.CHANGE or not changed:
+                continue
+            lacked = {_subject_of(host, step, each): bool(each.edit) and each.before is None for each in changed}
+            self._changes.append(_Change(host, _inputs_of(step), lacked))
+            for resource in changed:
+                self._add_transition(_subject_of(host, step, resource), *_transition_of(resource))
+
+    def _add_transition(self, subject: Key, before: str, after: str) -> None:
+        states = self._states[subject]
+        first = next((position for position, (_, state) in enumerate(states) if state == after), None)
+        states.append((len(self._changes) - 1, before))
+        if first is not None:
+            self._restored.update({(number, subject): after for number, _ in states[first:]})
+
+    def edit(self, hosts: Collection[str]) -> Edit:
+        """Return the edit that records the reversed steps of `hosts`.
+
+        A host's first change of a subject is recorded with the state to which that returns. A plan cannot see the
+        states between the changes.
+        """
+        digests: defaultdict[str, list[str]] = defaultdict(list)
+        subjects: defaultdict[str, set[Key]] = defaultdict(set)
+        for number, (host, inputs, lacked) in enumerate(self._changes):
+            if all((number, subject) in self._restored for subject in lacked):
+                states = [dumps(None) if lacked[each] else self._restored[number, each] for each in lacked]
+                is_first = not subjects[host].issuperset(lacked)
+                digests[host].append(_digest(self._codec, inputs, states if is_first else ()))
+                subjects[host].update(lacked)
+
+        def with_reversals(record: HostRecord) -> HostRecord:
+            return record._replace(reversals=tuple(digests[record.host]))
+
+        return Edit(hosts, with_reversals)
+
+
+class PlannedReversals:
+    """Follows the steps of a plan. `recorded` returns the `HostRecord.reversals` of a host."""
+
+    def __init__(self, codec: RowCodec, recorded: Callable[[str], Sequence[str]]) -> None:
+        self._codec = codec
+        self._recorded = recorded
+        self._matched: defaultdict[str, list[str]] = defaultdict(list)  # by host
+        self._changed: set[Key] = set()  # by other steps of the plan
+
+    def repeats(self, host: str, step: Step) -> bool:
+        """Whether the next `step` of `host` is one that the last apply has reversed, and finds the same state."""
+        changing = {_subject_of(host, step, each): each for each in step.resources if each.changes}
+        if (recorded := self._recorded(host)) and self._may_repeat(host, step):
+            inputs = _inputs_of(step)
+            for states in (map(_state_before, changing.values()), ()):
+                if (digest := _digest(self._codec, inputs, states)) in recorded:
+                    self._matched[host].append(digest)
+                    return True
+        self._changed.update(changing)
+        return False
+
+    def _may_repeat(self, host: str, step: Step) -> bool:
+        if step.verdict not in (Verdict.NONE, Verdict.CHANGE) or step.replacement:
+            return False
+        return not any(each.moving or _subject_of(host, step, each) in self._changed for each in step.managed)
+
+    def broken_hosts(self) -> set[str]:
+        """Return the hosts that repeat only some of those steps, or in another order. Their changes may remain."""
+        return {host for host, digests in self._matched.items() if digests != list(self._recorded(host))}

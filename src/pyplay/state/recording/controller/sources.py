@@ -1,0 +1,152 @@
+"""Remember the inventory sources of each apply, so that a later apply or prune notices when one is missing.
+
+Say that `-i base -i extra` put web1 into the group `db`. With `-i base` alone, web1 is no longer in that play, but
+nobody has decided that its database should go. So each of the ledger's claims has a digest of its run's sources, and
+the list itself is stored once, under that digest.
+
+If `extra` is still named but cannot be read, no apply may start: it would remove web1 from every list of hosts that
+the playbook writes, such as a load balancer's pool.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic, Origin
+from pyplay.base.source import inputs
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import SOURCES, update
+from pyplay.ledger.location import root_of
+from pyplay.ledger.model import Transaction
+from pyplay.ledger.runs import read_runs
+from pyplay.scheduler.selection import refreshes_inventory
+from pyplay.state.recording.controller.opening import project_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+    from collections.abc import Set as AbstractSet
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.steps import Basis
+
+
+def sources_of(project: Project) -> tuple[str, ...]:
+    """Return the names of the sources that define something. They are the same in every checkout of the project."""
+    root = root_of(project.settings, project.request)
+    read = {source for source, was_read in project.inventory.parsed.items() if was_read}
+    return tuple(sorted({_name_of(source, root) for source in read - project.inventory.empty}))
+
+
+def _name_of(source: str, root: Path) -> str:
+    if not source.startswith("/"):
+        return "(a list of hosts)"
+    if source.startswith(("/dev/fd/", "/proc/")):
+        return "(a pipe)"
+    relative = os.path.relpath(source, root)
+    is_far_outside = relative.startswith("../../")
+    return source if is_far_outside else relative
+
+
+def sources_digest(sources: Sequence[str]) -> str:
+    """Return the value of `Claim.sources` for `sources`."""
+    return hashlib.sha256(dumps(sources).encode()).hexdigest()[:12]
+
+
+def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
+    """Store `sources` under their digest. Raises LedgerError."""
+
+    def transaction() -> Transaction:
+        document = ledger.document(SOURCES, sources_digest(sources))
+        is_stored = bool(document.version)
+        return Transaction(put=[] if is_stored else [replace(document, body=list(sources))])
+
+    update(ledger, transaction)
+
+
+def lost_sources(
+    project: Project, ledger: Ledger, stack: str, basis: Basis | None = None, *, generated: bool = False
+) -> list[Diagnostic]:
+    """Return an error for each inventory source that cannot be read, although the last apply with it has read it.
+
+    `generated` selects the missing sources that the playbook may yet generate, instead of all the others.
+    `basis` is that of the plan, which may have been made in another checkout. Raises LedgerError.
+    """
+    parsed = project.inventory.parsed
+    if all(parsed.values()):
+        return []
+    root = Path(basis.checkout.root) if basis and basis.checkout else root_of(project.settings, project.request)
+    owner = basis.project if basis else project_of(project)
+    named = {_name_of(source, root) for source in parsed}
+    earlier = _sources_of_last_applies(ledger, stack, owner, named)
+    errors: list[Diagnostic] = []
+    for source in (source for source, was_read in parsed.items() if not was_read):
+        name = _name_of(source, root)
+        if _may_be_generated(source, project) != generated:
+            continue
+        if any(Path(each).is_relative_to(name) for each in earlier):  # a directory that is gone has lost its files
+            message = f"the inventory source {name} cannot be read, although the last apply read it"
+            note = "without its hosts and variables, tasks could remove those hosts from pools and access lists"
+            hint = (
+                "fix the source, and plan again; to go on without it, omit it from -i and the setting `inventory`, "
+                "or move it out of the inventory directory"
+            )
+            errors.append(Diagnostic("lost-inventory", message, Origin(source), notes=(note,), help=hint))
+    return errors
+
+
+def _may_be_generated(source: str, project: Project) -> bool:
+    """Whether `source` is missing, and the tasks before a refresh of the inventory name it, or are all local."""
+    if inputs.exists(source):
+        return False
+    is_named, is_local = False, True
+    for task in project.loader.tasks.values():
+        if refreshes_inventory(task) and (is_named or is_local):
+            return True
+        is_named |= Path(source).name in str(task.args)
+        targets = str(task.delegate_to or project.loader.plays[task.play_id].hosts).strip("[('\",)]")
+        is_local &= targets in LOCALHOST_NAMES or not traits_of(task.resolved_action).may_manage
+    return False
+
+
+def _sources_of_last_applies(ledger: Ledger, stack: str, owner: str, named: AbstractSet[str]) -> set[str]:
+    """Return the sources that the project `owner` has read since `stack` was last applied with only `named` ones.
+
+    That apply counts, too. A later one may have been for another playbook or environment, and so says nothing about
+    whether a source is still wanted.
+    """
+    by_digest = {document.name: set[str](document.body or ()) for document in ledger.documents(SOURCES)}
+    sources: set[str] = set()
+    for run in reversed(read_runs(ledger)):
+        if run.reverts or not (run.stack == stack or run.project == owner):
+            continue
+        if run.sources is None:  # the run has not said which of the recorded lists was its own
+            return sources.union(*by_digest.values())
+        read = by_digest.get(run.sources, set())
+        sources |= read
+        if run.stack == stack and read and read <= named:
+            break
+    return sources
+
+
+def missing_sources(project: Project, ledger: Ledger, digest: str, was_deleted: Callable[[str], bool]) -> str:
+    """Return how the project's inventory falls short of the sources with this `digest`, or "".
+
+    `was_deleted` says whether a source was deleted on purpose.
+    """
+    for source, was_read in project.inventory.parsed.items():
+        unread = "" if was_read else "could not be read"
+        if problem := project.inventory.incomplete.get(source, unread):
+            return f"the inventory source {Path(source).name} {problem}"
+    if not digest:  # the sources were not recorded
+        return ""
+    recorded = set[str](ledger.document(SOURCES, digest).body or ())
+    unused = recorded.difference(sources_of(project))
+    missing = sorted(source for source in unused if not was_deleted(source))
+    return f"the earlier apply used the inventory source {missing[0]}, which is now unused or empty" if missing else ""

@@ -1,0 +1,81 @@
+"""Record that a run has been undone, and give its resources back the sources that they had before it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import partial
+from itertools import takewhile
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.history.pending_work import task_key
+from pyplay.ledger.documents import RENEWALS, SUPERSEDED, update
+from pyplay.ledger.model import Transaction
+from pyplay.ledger.moves import apply_moves
+from pyplay.ledger.runs import amend, moves_since, read_runs
+from pyplay.state.recording.controller.read_records import restricted_to
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.ledger.model import Claim
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.store.sql import Ledger
+
+
+def record_undone(ledger: Ledger, stack: str, name: str) -> None:
+    """Record that all changes of the run `name` of `stack` have been undone. Raises LedgerError.
+
+    A run with `-e sites=…` leaves that option in the records of its playbook's resources (see
+    `recording.controller.read_records`), and a prune without it keeps them. After an undo, they get the records back
+    that they had before the run.
+
+    That waits until all later runs of the playbook are undone, too: a run that still stands may have had the same
+    inputs.
+    """
+    amend(ledger, name, undone=True)
+    runs = (run for run in reversed(read_runs(ledger)) if run.stack == stack and not run.reverts)
+    for run in takewhile(lambda run: run.undone, runs):
+        update(ledger, partial(_restoring_records, ledger, run.name))
+
+
+def undone_hosts(ledger: Ledger, run: RunRecord) -> list[str]:
+    """Return the hosts on which an undo of `run` is complete, by the names that they have now."""
+    moves = moves_since(ledger, run.name)
+    return [apply_moves(host, "host", moves) for host in run.undone_hosts]
+
+
+def restored_tasks(ledger: Ledger, run: RunRecord) -> set[tuple[str, str]]:
+    """Return the `restored_task` of each task of `run` whose observed files an undo has restored."""
+    moves = moves_since(ledger, run.name)
+    return {(apply_moves(host, "host", moves), task) for host, tasks in run.restored_tasks.items() for task in tasks}
+
+
+def restored_task(claim: Claim) -> tuple[str, str]:
+    """Return the host and the digest of the task of `claim`."""
+    return claim.host, task_key(claim.address)
+
+
+def record_restored(ledger: Ledger, run: RunRecord, claims: Iterable[Claim]) -> None:
+    """Record that the observed files of the tasks of `claims` have been restored. Raises LedgerError."""
+    by_host: defaultdict[str, list[str]] = defaultdict(list)
+    for host, task in sorted(restored_tasks(ledger, run).union(map(restored_task, claims))):
+        by_host[host].append(task)
+    amend(ledger, run.name, restored_tasks=dict(by_host))
+
+
+def _restoring_records(ledger: Ledger, run: str) -> Transaction:
+    """Return the writes that bring back the records which `run` has superseded."""
+    superseded = ledger.document(SUPERSEDED, run)
+    if superseded.body is None:
+        return Transaction()
+    transaction = Transaction(remove=[superseded])
+    for name, earlier in superseded.body.items():
+        current = ledger.document(RENEWALS, name)
+        others = restricted_to(current.body, _claims_of(current.body) - _claims_of(earlier))
+        transaction.put.append(replace(current, body=[*earlier, *others]))
+    return transaction
+
+
+def _claims_of(records: list[Any]) -> set[int]:
+    return {order for record in records for order in record["claims"]}

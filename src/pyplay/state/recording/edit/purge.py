@@ -1,0 +1,217 @@
+"""`pyplay ledger purge`: delete the history that the ledger stores, such as a secret that has leaked.
+
+The undo data of a run holds what that run has replaced. So to remove a rotated secret, the run that rotated it must
+lose its undo data, too. Only its revision, which has the new secret, can stay.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.documents import INTENT, MOVES, REVISION, VOID
+from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transaction
+from pyplay.ledger.revisions import drop_revisions
+from pyplay.ledger.runs import RunRecord, read_runs
+from pyplay.ledger.store.trimming import present_stack, purge_runs, runs_with_records
+from pyplay.ledger.superseded import drop_superseded
+from pyplay.report.shown import join_names
+from pyplay.state.plan.render.approval import check_can_ask, is_confirmed
+from pyplay.state.plan.render.plan_text import pluralize
+from pyplay.state.recording.controller.opening import check_recorded_key, locks_of
+from pyplay.state.recording.edit.editing import check_exists, matches
+from pyplay.tasks.contract.terminal import ControllerTerminal
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+
+_LIST_HINT = "`pyplay runs applied` lists the runs and their stacks"
+
+
+def purge(
+    project: Project,
+    ledger: Ledger,
+    names: Sequence[str],
+    keep: int,
+    *,
+    auto_approve: bool,
+    show: Callable[[str], None],
+) -> int:
+    """Show a `Purge`, ask, and carry it out. Return the exit code. Raises AuthorError."""
+    is_check = project.request.check
+    if not (is_check or auto_approve):
+        check_can_ask((), "add --auto-approve, or use --check to see what would be deleted")
+    check_exists(ledger)
+    with locks_of(project, ledger, "ledger purge") as locks:
+        locks.take([] if is_check else [WORKSPACE])
+        check_recorded_key(ledger)
+        planned = Purge(ledger, names, keep, project.request.stack)
+        deletions = list(planned.deletions())
+        for line in (*(deletions or ["No revision or undo data is left to delete."]), *planned.remainders()):
+            show(line)
+        if is_check:
+            return 0
+        if deletions and not (auto_approve or is_confirmed(ControllerTerminal(), "Delete this permanently?")):
+            show("Nothing was deleted.")
+            return 1
+        # Even without `deletions`, this finishes an interrupted purge, and deletes the data of forgotten resources.
+        has_unreadable = purge_runs(ledger, [run.name for run in planned.runs], planned.removals)
+        drop_revisions(ledger, planned.revisions)
+    ledger.database.erase_deleted()
+    if has_unreadable:
+        show("Some saved contents are encrypted with another key. They stay, and so do old module arguments.")
+    show("Purged. Backups of the ledger and the history (`pyplay runs delete`) are not changed.")
+    return 0
+
+
+def _hosts_behind(runs: Sequence[RunRecord]) -> set[str]:
+    """Return the hosts of `runs` on which no apply of their newest revision has completed."""
+    newest = next((run.revision for run in reversed(runs) if run.revision), None)
+    completed = (set(run.seen).difference(run.incomplete) for run in runs if run.revision == newest)
+    return {host for run in runs if run.revision for host in run.seen}.difference(*completed)
+
+
+class Purge:
+    """What a purge deletes: the runs `names`, or else all but the newest `keep` of each stack, or only of `stack`.
+
+    Attributes:
+        runs: The runs that are purged.
+        revisions: The names of the revisions that are deleted.
+        removals: Deletes the superseded values of entries, and the records of replaced machines and ended stacks.
+    """
+
+    def __init__(self, ledger: Ledger, names: Sequence[str], keep: int, stack: str | None) -> None:
+        self._ledger = ledger
+        self._with_records = runs_with_records(ledger)
+        self._stored = {document.name for document in ledger.documents(REVISION)}
+        renamings = ledger.documents(MOVES)
+        self._stacks: defaultdict[str, list[RunRecord]] = defaultdict(list)
+        for run in read_runs(ledger):
+            self._stacks[present_stack(run, renamings)].append(run)
+        if stack is not None:
+            self._stacks = defaultdict(list, {stack: self._runs_of(stack)})
+        self.removals = Transaction()
+        self._read_entries(stack)
+        self._of_replaced_machines = 0
+        self._forgotten: list[LedgerEntry] = []
+
+        if names:
+            selected = {self._find(name).stands_for for name in names}
+        else:
+            selected = {run.name for runs in self._stacks.values() for run in self._all_but_newest(runs, keep)}
+            self._remove_replaced_machines(stack)
+            if not keep:  # a run that stays may need them for its undo
+                self._forgotten = [entry for entry in self._left if self._has_ended(entry.ended[0].stack)]
+                self.removals.remove += self._forgotten
+        self._users: dict[str, RunRecord] = {}  # for each revision that stays, the newest run that needs it
+        for name, runs in self._stacks.items():
+            self._users |= {run.revision: run for run in runs if run.name not in selected and not run.purged}
+            newest = next((run for run in reversed(runs) if run.revision), None)
+            if newest and not self._has_ended(name) and not (names and newest.name in selected):
+                self._users[newest.revision] = newest
+        self._selected = [run for runs in self._stacks.values() for run in runs if run.name in selected]
+        self.revisions = self._stored.intersection(run.revision for run in self._selected) - self._users.keys()
+        self.runs = [run for run in self._selected if self._losses(run) or (run.revision and not run.purged)]
+        self._is_partial = bool(names or keep)
+
+    def _runs_of(self, stack: str) -> list[RunRecord]:
+        if stack not in self._stacks:
+            hint = did_you_mean(stack, list(self._stacks)) or _LIST_HINT
+            raise OptionsError.of("unknown-run", f"the ledger has no run of the stack {stack}", help=hint)
+        return self._stacks[stack]
+
+    def _find(self, name: str) -> RunRecord:
+        runs = sorted((run for runs in self._stacks.values() for run in runs), key=lambda run: run.name)
+        found = runs[-1:] if name == "last" else [run for run in runs if name and run.has_name(name)]
+        if len({run.stands_for for run in found}) != 1:  # a prune stands for its apply
+            message = f"the ledger has {'several runs' if found else 'no run'} '{name}'"
+            raise OptionsError.of("unknown-run", message, help=_LIST_HINT)
+        return found[0]
+
+    def _all_but_newest(self, runs: Sequence[RunRecord], keep: int) -> Sequence[RunRecord]:
+        """Return `runs` without the newest `keep`. Those that have stored nothing, such as an undo, do not count."""
+        storing = [run for run in runs if run.name in self._with_records or run.revision in self._stored]
+        return storing[:-keep] if keep else storing
+
+    def _read_entries(self, stack: str | None) -> None:
+        self._without_claims = set(self._ledger.stacks())  # of those that have ever had one
+        self._hosts: defaultdict[str, set[str]] = defaultdict(set)  # by stack
+        self._left: list[LedgerEntry] = []
+        self._with_original: list[Key] = []
+        self._with_old_edits: list[Key] = []
+        for scope in self._ledger.scopes(stack):
+            entries = self._ledger.entries(scope)
+            selected = [entry for entry in entries.values() if matches(entry, (), stack)]
+            managed = [entry for entry in selected if entry.claims]
+            self._without_claims.difference_update(claim.stack for entry in managed for claim in entry.claims)
+            for claim in (claim for entry in managed for claim in entry.claims):
+                self._hosts[claim.stack].add(claim.host)
+            self._left += (entry for entry in selected if entry.ended)
+            self._with_original += (each.shown for each in managed if each.ownership is Ownership.ADOPTED and each.kept)
+            self._with_old_edits += drop_superseded(self._ledger, entries, managed, self.removals)
+
+    def _has_ended(self, stack: str) -> bool:
+        """Whether `stack` was destroyed or forgotten."""
+        return stack in self._without_claims
+
+    def _remove_replaced_machines(self, stack: str | None) -> None:
+        def is_removed(kind: str, name: str, stored: Any) -> bool:
+            claims = self._ledger.codec.read_entry(Key("", kind, name), stored).last_claims
+            return stack is None or all(claim.stack == stack for claim in claims)
+
+        for document in self._ledger.documents(VOID):
+            is_old = is_list(document.body)  # an older document holds only the entries
+            body: Any = {"entries": document.body} if is_old else document.body
+            kept = [row for row in body["entries"] if not is_removed(*row)]
+            self._of_replaced_machines += len(body["entries"]) - len(kept)
+            new_body: Any = kept if is_old else {**body, "entries": kept}
+            self.removals.store(document, new_body if kept else None)
+
+    def _losses(self, run: RunRecord) -> list[str]:
+        losses: list[str] = []
+        if run.name in self._with_records:
+            losses.append("its undo data, so it cannot be undone or rolled back")
+        if run.revision in self.revisions:
+            losses.append(f"its revision {run.revision[:12]}, so no rollback can return to it")
+        return losses
+
+    def deletions(self) -> Iterator[str]:
+        """Yield a line for each thing that is deleted."""
+        for run in self.runs:
+            if losses := self._losses(run):
+                yield f"Run {run.name} ({run.operation} {run.stack}) loses {'; and '.join(losses)}."
+        if keys := sorted(str(entry.shown) for entry in self._forgotten):
+            yield f"The ledger forgets {pluralize(len(keys), 'resource')} that a destroy left: {join_names(keys)}."
+        if count := self._of_replaced_machines:
+            yield f"The ledger forgets {pluralize(count, 'resource')} of machines that were replaced."
+
+    def remainders(self) -> Iterator[str]:
+        """Yield a line for each place that stays, and may hold an old value."""
+        for revision in sorted(self._stored.intersection(run.revision for run in self._selected) - self.revisions):
+            user = self._users[revision]
+            yield f"Kept: the revision {revision[:12]}, because run {user.name} ({user.stack}) uses it."
+        for stack, runs in self._stacks.items():
+            if hosts := sorted(_hosts_behind(runs) & self._hosts[stack]):
+                yield f"Kept: old arguments of {stack} on {join_names(hosts)}, which missed its newest revision."
+        first = min((run.name for run in self._selected), default="")
+        purged = {run.name for run in self._selected}
+        later = (run.name for runs in self._stacks.values() for run in runs if run.name > first)
+        if self._is_partial and (names := sorted(self._with_records.intersection(later) - purged)):
+            yield f"Kept: the undo data of {join_names(names)}, which may hold any earlier value."
+        if keys := sorted(map(str, self._with_original)):
+            yield f"Kept: the original state of {join_names(keys)}, which a prune or destroy restores."
+        if keys := sorted(map(str, self._with_old_edits)):
+            yield f"Kept: the earlier versions of {join_names(keys)}, without which a prune could not revert them."
+        forgotten = {entry.key for entry in self._forgotten}
+        if keys := sorted(str(entry.shown) for entry in self._left if entry.key not in forgotten):
+            yield f"Kept: the records of {join_names(keys)}, which a prune or destroy left on the host."
+        if scopes := [document.name for document in self._ledger.documents(INTENT)]:
+            yield f"Kept: the changes of an interrupted apply on {join_names(scopes)}. Apply again, and then purge."
+        if playsets := sorted({name.split()[1] for name in self._stored if name.startswith("playset ")}):
+            yield f"Kept: the snapshots that these playsets use or can roll back to: {join_names(playsets)}."

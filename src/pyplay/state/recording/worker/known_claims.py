@@ -1,0 +1,105 @@
+"""Tell a worker what the ledger holds already, so that it is not reported and written again.
+
+On a host that is already configured, nearly every task would only repeat its claim. So the worker reads each scope
+once, and keeps a hash of each claim, called its fingerprint. A report with the same fingerprint need not be sent.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.drift import NO_DIFF
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.machines import belongs_to
+from pyplay.ledger.model import PLAIN_TEXT, SECRET_TEXT, Unreadable
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.recording.worker.round_reads import RoundReads
+    from pyplay.state.recording.worker.seen_machines import SeenMachines
+
+
+class KnownClaims:
+    """What the ledger held when this worker first asked."""
+
+    def __init__(self, reads: RoundReads, stack: str, machines: SeenMachines) -> None:
+        self._reads = reads
+        self._stack = stack
+        self._machines = machines
+        self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
+        self._secrecy: set[int] = set()  # for the marked files, hashes of the key with each name in `secret`
+        self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
+
+    def holds(self, report: Report) -> bool:
+        """Whether `report` need not be sent. The apply needs a `listing` for the tree's manifest."""
+        is_news = report.tainted or report.resource.listing or hash(report.key) in self._outdated
+        return not is_news and self.has_claim(report)
+
+    def has_claim(self, report: Report) -> bool:
+        """Whether the ledger has the claim of `report`, and the same values for the attributes that it manages."""
+        fingerprints = self._fingerprints_in(report.key.scope).get(hash(report.key), ())
+        secret = report.resource.secret  # a value may have moved into a vault, which changes nothing on the host
+        if _marks_text(secret) and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
+            return False
+        return _fingerprint(report.claim, report.resource.after) in fingerprints
+
+    def invalidate(self, reports: Sequence[Report]) -> None:
+        """Stop relying on what was read about the resources of `reports`, which the controller is going to write."""
+        self._outdated.update(hash(report.key) for report in reports)
+
+    def _fingerprints_in(self, scope: str) -> dict[int, tuple[int, ...]]:
+        """Return the fingerprints of the reliable claims in `scope`, by the hash of the resource's key."""
+        if scope in self._fingerprints:
+            return self._fingerprints[scope]
+        record_of = cache(self._machines.record_of)
+
+        def is_current(claim: Claim) -> bool:
+            """An endpoint keeps the claims of a machine that was replaced. Its successor must report them again."""
+            return claim.machine == scope or belongs_to(record_of(claim.machine), claim)
+
+        fingerprints: dict[int, tuple[int, ...]] = {}
+        for entry in filter(is_reliable, entries_in(self._reads.view_for(scope), scope)):
+            claims = filter(is_current, entry.claims)
+            fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
+            if _marks_text(entry.secret):
+                self._secrecy.update(hash((entry.key, name)) for name in entry.secret)
+        self._fingerprints[scope] = fingerprints
+        return fingerprints
+
+
+def entries_in(ledger: Ledger, scope: str) -> list[LedgerEntry]:
+    """Return the entries of `scope` without the members of archives, or none if the ledger cannot be read."""
+    try:
+        return list(ledger.entries_without_members(scope).values())
+    except LedgerError:  # treat everything as unrecorded; the controller reports the error
+        return []
+
+
+def is_reliable(entry: LedgerEntry) -> bool:
+    """Whether `entry` shows its resource as its tasks want it."""
+    if entry.tainted:  # the next apply must replace the resource
+        return False
+    if entry.accepted:  # it holds drift that the user has accepted, and that a task may undo
+        return False
+    return not entry.secret or entry.is_readable  # its secrets may be encrypted with another key
+
+
+def _marks_text(secret: Sequence[str]) -> bool:
+    return SECRET_TEXT in secret or NO_DIFF in secret or PLAIN_TEXT in secret
+
+
+def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:
+    """Return a hash of everything that the ledger stores about `claim`. If it is unchanged, no write is needed."""
+    # Only the attributes that the task manages count, such as the mode of a file but not its content.
+    state = None if attributes is None else [attributes.get(name) for name in claim.watched]
+    fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
+    rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}
+    labels = claim.title, claim.notify, claim.sources, claim.place
+    return hash((claim.claimant, labels, fields, dumps([state, claim.route, rules])))

@@ -1,0 +1,185 @@
+"""Find out, before an undo changes anything, whether its handlers and its `pre_tasks` and `post_tasks` can run.
+
+The tasks that set their variables run once, on the hosts as they are now. A variable that is still undefined then is an
+error. A task that fails is only a warning: it may fail because of the very change that is to be rolled back.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, cast
+
+from pyplay.base.dataclass import replace
+from pyplay.history.pending_work import PendingKind, handler_key
+from pyplay.language.playbook.walk import tasks_of
+from pyplay.language.templating.scope import MISSING
+from pyplay.report.shown import join_names
+from pyplay.run.dependencies import analyses_of
+from pyplay.scheduler.context import Observer
+from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
+from pyplay.scheduler.graph_run.targets import TaskNeeds
+from pyplay.state.removal.execute.partial_runs import OnHosts
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.history.pending_work import ByHost
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.graph.profiles import Profiles
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.state.removal.execute.partial_runs import PartialRuns
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class Rehearsal(Observer):
+    """Checks the handlers that are `due`, by host and key, and the sections of the plays that hosts are `drained` in.
+
+    Attributes:
+        errors: What is certain to fail, each with its hosts.
+        warnings: What may fail, each with its hosts.
+        unreachable: The hosts that did not answer.
+    """
+
+    _batch: Batch
+    _profiles: Profiles
+
+    def __init__(self, runs: PartialRuns, due: ByHost, drained: Mapping[str, Collection[str]]) -> None:
+        self._runs = runs
+        self._unfound = {host: dict(handlers) for host, handlers in due.items()}
+        self._unvisited = {play: set(hosts) for play, hosts in drained.items()}
+        self._plays = [replace(play, serial=(), max_fail_percentage=None) for play in runs.plays]
+        self._analyses = analyses_of(runs.project, self._plays)
+        self.errors: defaultdict[str, list[str]] = defaultdict(list)
+        self.warnings: defaultdict[str, list[str]] = defaultdict(list)
+        self.unreachable: set[str] = set()
+
+    def run(self) -> None:
+        """Set the variables, and fill `errors` and `warnings`. Raises AuthorError."""
+        runs = self._runs
+        hosts = sorted(set(self._unfound).union(*self._unvisited.values()))
+        if not hosts:
+            return
+
+        def set_variables(limit: Sequence[str], observer: Observer) -> int:
+            def adapt(context: RunContext) -> RunContext:
+                selects = runs.setting_variables(limit, is_first=True)
+                return replace(context, observer=OnHosts(observer, limit) if limit else observer, targeted=selects)
+
+            return runs.workers().run(self._plays, adapt)
+
+        # Failures in these first runs matter only if the last one lacks a variable.
+        if runs.preparation.unexpanded:  # with the facts, an include such as `setup-{{ os }}.yml` can be read
+            set_variables(hosts, _Prompts(runs))
+            runs.choose_preparation(hosts)
+        if runs.preparation.reads_other_hosts:
+            set_variables((), _Prompts(runs))
+        code = set_variables(hosts, self)
+        runs.workers().session.set_aside()  # the approval may take long
+        for play, missing in self._unvisited.items():
+            # A failure may have ended the run before some plays.
+            if missing and not (code and any(each.address == play for each in self._plays)):
+                problem = (
+                    f"the play '{play}' is not in the playbook, or does not target the host; restore its name and hosts"
+                )
+                self.errors[problem] += sorted(missing)
+        if code:
+            return
+        runs.prepared.update(hosts)
+        for host, unfound in self._unfound.items():
+            for name in sorted(work.name for work in unfound.values() if work.kind is PendingKind.NOTIFICATION):
+                self.warnings[f"the playbook has no handler '{name}', so the handler remains pending"].append(host)
+
+    def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
+        """Keep the answer for the later runs."""
+        return self._runs.prompt(play, entry, ask)
+
+    def batch_made(self, batch: object) -> None:
+        """Remember the batch."""
+        self._batch = cast("Batch", batch)
+        self._profiles = self._analyses.profiles(self._batch.play)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Note a failure. It is certain to recur if the task lacks a variable."""
+        host = result.host
+        if result.ignored or not (result.failed or result.unreachable) or iterator.state(host).guarded:
+            return
+        if result.unreachable and not result.delegate:
+            self.unreachable.add(host)
+        subject = f"the task '{task.label}', which sets variables,"
+        skipped = (name for name in self._profiles[task].reads if name in self._runs.preparation.skipped)
+        if names := self._undefined(host, task, (*self._profiles[task].required, *skipped)):
+            self.errors[self._lacks(subject, names[0])].append(host)
+        else:
+            self.warnings[f"{subject} currently fails{self._runs.describe_failure(result)}"].append(host)
+
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
+    ) -> None:
+        """At the end of a play, check what is to run on `hosts` there."""
+        del iterator, handlers
+        play = self._batch.play
+        if task is not play.flush_points[-1]:
+            return
+        for host in hosts:
+            tasks = [self._needs_of(host, handler) for handler in self._due_handlers(host)]
+            if host in self._unvisited.get(play.address, ()):
+                self._unvisited[play.address].remove(host)
+                pre, post = self._runs.preparation.sections[play.address]
+                tasks = [*pre, *tasks, *post]
+            self._check(host, task, tasks)
+
+    def _due_handlers(self, host: str) -> list[Task]:
+        """Return the play's handlers that are due on `host`, and count them as found."""
+        handlers, unfound = self._batch.handlers, self._unfound.get(host, {})
+        all_handlers = tasks_of([handlers.block])
+        due: set[Task] = set()
+        for key, work in list(unfound.items()):
+            by_key = (handler for handler in all_handlers if handler_key(handler) == key)
+            if found := set(handlers.find(work.name) if work.kind is PendingKind.NOTIFICATION else by_key):
+                del unfound[key]
+                due |= found
+        return [handler for handler in all_handlers if handler in due]
+
+    def _needs_of(self, host: str, handler: Task) -> TaskNeeds:
+        undefined = self._undefined(host, handler, sorted(self._profiles[handler].required))
+        return TaskNeeds(str(handler.label), undefined, names_set_by(handler), sets_any_name(handler))
+
+    def _check(self, host: str, last_flush: Task, tasks: Sequence[TaskNeeds]) -> None:
+        """Note the first of `tasks` that lacks a variable which none of the play's handlers or earlier `tasks` sets."""
+        known = {name for handler in tasks_of([self._batch.handlers.block]) for name in names_set_by(handler)}
+        may_be_set = False
+        for task in tasks:
+            if names := self._undefined(host, last_flush, (name for name in task.undefined if name not in known)):
+                # A variable may also come from a module's facts, or be set only after the rollback.
+                later = self._runs.preparation.variables
+                certain = [name for name in names if not (may_be_set or name.startswith("ansible_") or name in later)]
+                problem = self._lacks(f"'{task.label}'", (certain or names)[0])
+                (self.errors if certain else self.warnings)[problem].append(host)
+                return
+            known.update(task.sets)
+            may_be_set |= task.may_set_any
+
+    def _undefined(self, host: str, task: Task, names: Iterable[str]) -> list[str]:
+        templar = self._batch.context.variables.templar(host, self._batch.play, task)
+        builtins = cast("Collection[str]", templar.environment.jinja.globals)  # pyright: ignore[reportUnknownMemberType]
+        return [name for name in names if name not in builtins and templar.scope.get(name) is MISSING]
+
+    def _lacks(self, subject: str, name: str) -> str:
+        text = f"{subject} needs the variable '{name}', which is undefined"
+        setter = self._runs.preparation.skipped.get(name)
+        return f"{text}, because an undo does not run the task '{setter}'" if setter else text
+
+    def lines(self) -> Iterator[str]:
+        """Yield the warnings and errors."""
+        for heading, problems in (("Warning", self.warnings), ("Error", self.errors)):
+            yield from (f"{heading}: on {join_names(hosts)}, {text.rstrip('.')}." for text, hosts in problems.items())
+
+
+class _Prompts(Observer):
+    def __init__(self, runs: PartialRuns) -> None:
+        self._runs = runs
+
+    def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
+        return self._runs.prompt(play, entry, ask)

@@ -1,0 +1,402 @@
+"""Run the handlers of removed resources: nginx must be reloaded when a site's file goes, as it was when it came.
+
+The task may be deleted by then, so its claim stores the names that it notified. To run those handlers, the host's plays
+run once more without their tasks.
+
+    a prune           runs the handlers; those of a rolling play run in the host's batch, or stay pending
+    an undo           runs them with `--run-handlers`, and otherwise leaves them pending
+    `destroy --only`  leaves them pending
+    a whole destroy   only names them
+
+If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may mend that.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections import defaultdict
+from contextlib import suppress
+from copy import deepcopy
+from functools import cache
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.history.pending_work import name_digest, notification_work, task_key
+from pyplay.language.playbook.addresses import Address
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.run.pending_work.tracker import PendingTracker, with_removed
+from pyplay.run.project import Project
+from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.plan.model.removals import Disposition, Removal
+from pyplay.state.recording.controller.pending_work import pending_store
+from pyplay.state.removal.common.batches import HostTask
+from pyplay.state.removal.common.needs import is_unit_file, new_service_state
+from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.execute.in_batches import in_batches
+from pyplay.state.removal.execute.partial_runs import PartialRuns
+from pyplay.state.removal.execute.pending_work import RemovalWork
+from pyplay.state.removal.execute.remover import FAILED
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.history.pending_work import ByHost, PendingWork
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.ledger.model import Claim, Key
+    from pyplay.scheduler.handlers import Handlers
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.rollout import Rollout
+    from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.state.recording.controller.recorded_runs import Recording
+    from pyplay.state.removal.common.batches import RemovalBatch
+    from pyplay.state.removal.execute.in_batches import CarryOut
+    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.tasks.contract.messages import TaskResult
+
+    FindPlaybooks = Callable[[], Sequence[str]]
+
+
+def _is_emptied(removal: Removal, claim: Claim) -> bool:
+    """Whether `removal` deletes a file that was created only to hold the lines of the task of `claim`."""
+    holds_parts = bool(claim.along) and all(kind_of(name.kind).is_part for name in claim.along)
+    return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and claim.implied and holds_parts
+
+
+def _notifying_claims(removal: Removal) -> list[Claim]:
+    """Return the claims whose handlers `removal` notifies. For an emptied file, the removals of its lines do that."""
+    if not removal.changes:
+        return []
+    return [claim for claim in removal.claims if not _is_emptied(removal, claim)]
+
+
+def _task_of(claim: Claim) -> tuple[str, str, str]:
+    """Return what all loop items of the task of `claim` have in common on its host."""
+    return claim.stack, claim.host, claim.address
+
+
+def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
+    """Return what goes only after the handlers: the files of the lines that notify, and what those files need.
+
+    A handler such as postmap must find its file empty, or the removed lines stay in force.
+    """
+    notifying_tasks = {_task_of(removal.claim) for removal in removals if removal.notifications.handlers}
+    emptied = [each for each in removals if _is_emptied(each, each.claim) and _task_of(each.claim) in notifying_tasks]
+    if not emptied:
+        return set()
+    graph = Graph(removals)
+    for removal in emptied:
+        graph.hold_up(removal)
+    needed_by_emptied = [removal for removal in removals if graph.waits_for(removal)]
+    return {removal.key for removal in (*emptied, *needed_by_emptied)}
+
+
+def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
+    """Return `removals`, each with the names that its tasks notify as `unnotified`."""
+    named: list[Removal] = []
+    for removal in removals:
+        names = tuple(dict.fromkeys(name for claim in _notifying_claims(removal) for name in claim.notify))
+        named.append(removal.with_notifications(unnotified=names) if names else removal)
+    return named
+
+
+def with_handlers(
+    project: Project, plays_by_host: Mapping[str, Sequence[str]], removals: Sequence[Removal]
+) -> list[Removal]:
+    """Return `removals` with the `handlers` that they notify. A name that no play of the host has is `unnotified`."""
+
+    @cache
+    def handlers_of(address: str) -> Handlers:
+        from pyplay.run.dependencies import analyses_of  # noqa: PLC0415  # imports the whole `graph` package
+
+        plays = list(project.loader.plays.values())
+        return analyses_of(project, plays).handlers(next(play for play in plays if play.address == address))
+
+    def resolved(removal: Removal) -> Removal:
+        handlers: dict[tuple[str, str, str], None] = {}  # an ordered set of (host, play, name)
+        for claim in _notifying_claims(removal):
+            plays = plays_by_host.get(claim.host, ())
+            own_plays = [play for play in plays if Address(claim.address).is_inside(play)]
+            searched = [*own_plays, *plays]  # the others count, too, since the task's play may have been renamed
+            for name in claim.notify:
+                play = next((play for play in searched if handlers_of(play).has_handler(name)), None)
+                if play:
+                    handlers[claim.host, play, name] = None
+        notified = {name for _, _, name in handlers}
+        unnotified = tuple(name for name in removal.notifications.unnotified if name not in notified)
+        return removal.with_notifications(handlers=tuple(handlers), unnotified=unnotified)
+
+    return [resolved(removal) if removal.notifications.unnotified else removal for removal in naming_handlers(removals)]
+
+
+def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
+    """Return `removals` with the handlers of their tasks, in whichever play those are."""
+    result: list[Removal] = []
+    for removal in removals:
+        handlers = tuple((claim.host, "", name) for claim in _notifying_claims(removal) for name in claim.notify)
+        result.append(removal.with_notifications(handlers=handlers))
+    return result
+
+
+def unless_warned(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the `removals` of a whole destroy with their handlers, except on a machine with a lockout warning."""
+    warned_of = {removal.machine for removal in removals if removal.probe.may_lock_out}
+    return [each if each.machine in warned_of else with_all_handlers([each])[0] for each in removals]
+
+
+class _Notifications(PendingTracker):
+    """A handler that fails for lack of something that was removed can never succeed, so its host continues."""
+
+    def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
+        return self.fails_at_removed(iterator, task, result)
+
+
+class RemovalHandlers:
+    """Carries out batches of removals together with their handlers, and records the `other_work` that they leave.
+
+    The handlers are those of `playbooks`. Without playbooks, they are left pending. A prune also passes the `recording`
+    of its apply, and the apply's `answers` to `vars_prompt`, by the play's address and the variable.
+
+    Attributes:
+        code: The exit code of the handlers so far.
+        keeps_pending: Whether the handlers that do not run stay pending. After a whole destroy, they do not.
+        put_back: The removals that somebody has already made by hand. The service may not have been reloaded since,
+            so they notify their handlers, too.
+    """
+
+    def __init__(
+        self,
+        remover: Remover,
+        stack: str,
+        playbooks: Sequence[LoadedPlaybook],
+        recording: Recording | None = None,
+        answers: Mapping[tuple[str, str], object] | None = None,
+    ) -> None:
+        self._remover = remover
+        self._is_prune = recording is not None
+        self._is_deferring = not playbooks  # whether the handlers are left pending
+        self._store = pending_store(remover.project, remover.console, remover.ledger, stack)
+        self.runs = PartialRuns(remover, self._store, playbooks, recording, answers)
+        self.other_work = RemovalWork(remover, stack, self._store, recording.run if recording else "")
+        self.code = 0
+        self.keeps_pending = True
+        self.put_back: Sequence[Removal] = ()
+        self._waiting: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)  # the handlers that stay pending
+
+    def pending_for(self, undone: Collection[Claim]) -> dict[HostTask, dict[str, PendingWork]]:
+        """Return the handlers that are already pending for the tasks of the `undone` claims."""
+        tasks = {(claim.host, task_key(claim.address)): HostTask(claim.host, claim.address) for claim in undone}
+        pending: defaultdict[HostTask, dict[str, PendingWork]] = defaultdict(dict)
+        for host in {host for host, _ in tasks}:
+            for work in self._store.handlers(host):
+                if task := tasks.get((host, work.task)):
+                    pending[task][work.key] = work
+        return dict(pending)
+
+    def carry_out(
+        self, batches: Sequence[RemovalBatch], around: CarryOut, find_playbooks: FindPlaybooks | None = None
+    ) -> None:
+        """Have `around` carry out each of `batches`. Raises AuthorError.
+
+        Handlers that were to stay pending still run on a host that then refuses the login, since no later apply could
+        run them. `find_playbooks` returns the playbooks that have those handlers.
+        """
+        runs = self.runs
+        if find_playbooks and not runs.playbooks and any(self._needing_login(batch.removals) for batch in batches):
+            with suppress(AuthorError):  # the playbook may be gone
+                project = with_playbooks(self._remover.project, find_playbooks())
+                runs.playbooks, runs.project = project.load_plays(), project
+        in_batches(self._remover, batches, around, runs.workers(batches))
+
+    def around(self, batch: RemovalBatch, earlier: ByHost | None = None) -> set[str]:
+        """Carry out the removals of `batch`, run their handlers, and return the hosts on which one of those fails.
+
+        The `earlier` handlers are already pending, and run too. Raises AuthorError.
+        """
+        remover, removals, earlier = self._remover, batch.removals, earlier or {}
+        keys = {removal.key for removal in removals}
+        put_back = [removal for removal in self.put_back if removal.key in keys]
+        planned = pending_of(removals, batch.rollout, earlier) if self.keeps_pending else {}
+        self._log_in_ahead(removals)
+
+        # Record all pending work before the removals, so that a crash cannot lose it.
+        keep_work_of = self.other_work.add([*removals, *put_back])
+        for host, handlers in earlier.items():
+            self._store.adopt(host, handlers.values())
+        self._save(planned)
+
+        late_keys = set["Key"]() if self._is_deferring else read_by_handlers(removals)
+        after_handlers = [removal for removal in removals if removal.key in late_keys]
+        done_before = len(remover.done)
+        remover.carry_out([removal for removal in removals if removal.key not in late_keys])
+        done = remover.done[done_before:]
+
+        # Drop the pending work of the removals that have failed.
+        changed_machines = {removal.machine for removal in done}
+        notifying = [*done, *put_back, *(each for each in after_handlers if each.machine in changed_machines)]
+        keep_work_of(notifying)
+        due = pending_of(notifying, batch.rollout, earlier)
+        for host, handlers in planned.items():
+            for key in handlers.keys() - due.get(host, {}).keys() - self._waiting[host].keys():
+                self._store.withdraw(host, handlers[key])
+        self._save({host: due.get(host, {}) for host in planned})
+
+        failed = self._run_handlers(notifying, due, earlier)
+        if failed:  # a handler that is still pending will need its file
+            after_handlers = [each for each in after_handlers if each.claim.host not in remover.waiting_hosts]
+        remover.carry_out(after_handlers)
+        return failed
+
+    def _needing_login(self, removals: Iterable[Removal]) -> list[Removal]:
+        """Return the `removals` that may end the login which their own handlers need."""
+        guard, known_hosts = self._remover.guard, self.runs.project.inventory.hosts
+        # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
+        if not (guard and guard.opens_connections):
+            return []
+        return [
+            each for each in removals if each.notifications.handlers and each.machine == each.claim.host in known_hosts
+        ]
+
+    def _log_in_ahead(self, removals: Sequence[Removal]) -> None:
+        """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
+        plays, hosts_by_play = self.runs.plays, defaultdict["Play", set[str]](set)
+        for removal in self._needing_login(removals) if plays else ():
+            own_plays = (play for play in plays if Address(removal.claim.address).is_inside(play.address))
+            hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
+        if hosts_by_play:
+            kept = {removal.machine for removal in removals if removal.probe.may_lock_out}
+            self.runs.workers().session.log_in(hosts_by_play, kept, plain_mode())
+
+    def _save(self, pending: ByHost) -> None:
+        """Store the `pending` handlers of some hosts, besides those that stay pending there."""
+        for host, handlers in pending.items():
+            for work in {**self._waiting[host], **handlers}.values():
+                self._store.add(host, work)
+        self._store.save()
+
+    def _run_handlers(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> set[str]:
+        """Run the handlers that are `due`, or leave them pending. Return the hosts on which one fails."""
+        deferred = self._deferred(removals, due, earlier)
+        for host in deferred if self.keeps_pending else ():
+            self._waiting[host] |= {key: due[host][key] for key in deferred[host]}
+        to_run = {host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due}
+        hosts = sorted(host for host, handlers in to_run.items() if handlers)
+        pending = _Notifications(self.runs, self._store, self._warn)
+        for host in hosts:
+            pending.carry_over(host, to_run[host].values())
+        failed = self._flush(removals, pending, hosts, needs_all_plays=bool(earlier)) if hosts else set[str]()
+        for host in hosts:
+            self._waiting[host] |= pending.of(host)
+        self._remover.waiting_hosts = sorted(host for host, handlers in self._waiting.items() if handlers)
+        # A failure may have ended the run before the handlers of other hosts.
+        return failed.union(filter(pending.of, hosts)) if failed else failed
+
+    def _deferred(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> dict[str, set[str]]:
+        """Return the keys of the `due` handlers that stay pending, by host."""
+        deferred: defaultdict[str, set[str]] = defaultdict(set)
+        if self._is_deferring:
+            deferred.update((host, set(handlers)) for host, handlers in due.items())
+        for removal in removals:
+            for host, _play, name in removal.notifications.handlers:
+                # A host with `earlier` handlers has failed in them, and so has not returned to service.
+                if name in removal.notifications.pending and host in due and host not in earlier:
+                    deferred[host].add(notification_work(name, "").key)
+        deferred.update((host, set(due[host])) for host in self._remover.unreachable.intersection(due))
+        guard = self._remover.guard
+        refusing = guard.refusing(deferred) if guard and deferred and self.runs.playbooks else ()
+        if refusing:
+            self._remover.print_line(f"A new login fails on {', '.join(sorted(refusing))}, so the handlers run now.")
+        return {host: keys for host, keys in deferred.items() if host not in refusing}
+
+    def report_pending(self) -> None:
+        """Name the handlers that are still pending after all batches."""
+        if hosts := self._remover.waiting_hosts:
+            is_certain = self.code or self._is_deferring or self._is_prune
+            condition = "" if is_certain else " if the playbook still defines them"
+            waiting = ((host, work) for host in hosts for work in self._waiting[host].values())
+            names = ", ".join(sorted({self._store.name_of(host, work) for host, work in waiting}))
+            self._remover.print_line(
+                f"Handlers are still pending on {', '.join(hosts)}; the next apply runs them{condition}: {names}."
+            )
+
+    def _warn(self, warning: Diagnostic) -> None:
+        if warning.code == "handler-given-up":  # `PartialRuns` reports all else
+            self.runs.is_giving_up = True
+            self._remover.project.warn(warning)
+            if self._is_prune:
+                self.code = max(self.code, FAILED)
+
+    def _flush(
+        self, removals: Sequence[Removal], pending: PendingTracker, hosts: Sequence[str], *, needs_all_plays: bool
+    ) -> set[str]:
+        """Run the plays that have the handlers of `removals` on `hosts`, and return the hosts that have failed."""
+        runs = self.runs
+        addresses = {play for removal in removals for _, play, _ in removal.notifications.handlers}
+        needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
+        plays = [play for play in runs.plays if needs_all_plays or play.address in addresses]
+        try:
+            failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts), is_limited=True)
+            pending.end_includes(() if failed else hosts)
+        finally:
+            self._save({host: {} for host in hosts})  # a handler that has run may listen to a deferred name, too
+        if failed:
+            self.code = max(self.code, runs.workers().context.failed_hosts.exit_code)
+        return failed
+
+
+def with_playbooks(project: Project, playbooks: Sequence[str]) -> Project:
+    """Return a project like `project` that has `playbooks`, and a copy of the inventory. Raises AuthorError."""
+    other = Project(replace(project.request, playbooks=playbooks), project.caller, earlier=project)
+    other.inventory = deepcopy(project.inventory)
+    return other
+
+
+def _may_be_named(removal: Removal) -> bool:
+    """Whether a handler whose error contains the name of the resource of `removal` has failed for lack of it.
+
+    A package's dependency may have a common word as its name, such as `file`. So it counts only if the name of the
+    package begins with that of the dependency, as `nginx-light` does with `nginx`.
+    """
+    stem = removal.key.identity.partition(":")[0] + "-"
+    is_named = not removal.is_implied or any(each.identity.startswith(stem) for each in removal.claim.along)
+    is_software = removal.key.kind in ("package", "service") and is_named
+    return (is_software or removal.key.kind == "path") and not removal.entry.is_hidden
+
+
+def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
+    """Yield the host and the name of all that is gone after `removals`. A service goes with its unit file."""
+    stopped = {each.key for each in removals if new_service_state(each) == "stopped"}
+    for removal in removals:
+        if removal.disposition is not Disposition.REMOVE or not _may_be_named(removal):
+            continue
+        yield removal.claim.host, removal.key.identity.partition(":")[0]
+        unit = posixpath.basename(removal.key.identity)
+        # A unit file also stands for its service, if that is left running (`runs_on`) or is stopped by a removal.
+        if removal.probe.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
+            yield removal.claim.host, unit
+
+
+def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -> dict[str, dict[str, PendingWork]]:
+    """Return the `earlier` notifications and those of `removals`, by host and key.
+
+    Each also gets the names of what is removed, so that a handler which fails for lack of those can be given up.
+    `rollout` is that of their batch.
+    """
+    pending: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
+    removed: defaultdict[str, list[str]] = defaultdict(list)
+    removals = sorted(removals, key=lambda removal: removal.is_implied)
+    for removal in removals:
+        for host, play, name in removal.notifications.handlers:
+            address = next(claim.address for claim in removal.claims if claim.host == host and name in claim.notify)
+            is_rolling = rollout.is_rolling and (play == rollout.play or Address(address).is_inside(rollout.play))
+            work = notification_work(name, address)
+            pending[host][work.key] = work._replace(play=name_digest(rollout.play)) if is_rolling else work
+    for host, name in _removed_names(removals):
+        removed[host].append(name.removesuffix(".service"))
+    for host, handlers in earlier.items():
+        pending[host] |= handlers
+    return {
+        host: {key: with_removed(work, removed[host]) for key, work in handlers.items()}
+        for host, handlers in pending.items()
+    }

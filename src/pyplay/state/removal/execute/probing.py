@@ -1,0 +1,219 @@
+"""Probe removals: try them on their hosts in check mode, so that the user approves what will really happen.
+
+The ledger can only propose a removal. The host knows whether the resource has been edited, or is still needed.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import defaultdict
+from functools import cache, partial
+from itertools import chain
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.model import Key
+from pyplay.ledger.observed_files import ObservedFiles
+from pyplay.ledger.resources.kept import FOUND, FOUND_FIELDS, is_original_lost
+from pyplay.report.old_text import Writer
+from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
+from pyplay.state.removal.common.dispositions import waiting_for
+from pyplay.state.removal.common.needs import may_need_server, needs_of, new_service_state
+from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.execute.outcomes import apply_probe, dependents_named
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.removal.execute.remover import Remover
+
+
+def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
+    """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
+    outcomes: dict[Key, RemovalAnswer] = {}
+    removals = [_keep_if_undecryptable(remover.ledger, removal) for removal in removals]
+    removals = list(_with_files_as_found(remover.ledger, removals))
+    private = dict(_without_wider_modes(remover.ledger, removals))
+    removals = [private.get(removal.key, removal) for removal in removals]
+
+    def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
+        # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
+        missing = (
+            answers[-1]
+            if answers[-1].status is Status.FAILED
+            else RemovalAnswer(Status.FAILED, "no response from the host")
+        )
+        keys = [removal.key for removal in requested]
+        outcomes.update(dict.fromkeys(keys, missing))
+        outcomes.update(zip(keys, answers, strict=False))
+
+    remover.call_machines(removals, on_outcomes, check=True, diff=diff)
+    staying = _staying_dependents(remover.ledger, removals, outcomes)
+    probed = [apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals]
+    probed = [_with_kept_mode(each) if each.key in private else each for each in probed]
+    probed = _with_services(list(_keeping_working_links(probed, outcomes)), outcomes)
+    probed = list(_with_held_up(probed))
+    probed = list(_with_their_directories(probed))
+    return tuple(_with_shown_diff(remover, removal) for removal in probed)
+
+
+def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals`. One that restores a file gets the earliest state that a change to it or its lines has saved."""
+    restored = {each.key for each in removals if each.key.kind == "path" and each.disposition is Disposition.RESTORE}
+    states: defaultdict[Key, list[str]] = defaultdict(list)
+    for removal in removals:
+        if (file := Key(removal.key.scope, "path", removal.key.id.file)) in restored:
+            saved = (json.loads(ledger.content(digest) or "{}") for digest in removal.kept)
+            states[file] += (each[FOUND] for each in saved if FOUND in each)
+    for removal in removals:
+        fields = min(states.get(removal.key) or [""]).split("\t")
+        is_known = len(fields) == len(FOUND_FIELDS)
+        yield replace(removal, found=dict(zip(FOUND_FIELDS, fields, strict=True))) if is_known else removal
+
+
+def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[tuple[Key, Removal]]:
+    """Yield those of `removals` that would widen a path's mode to the one that a command gave it, without that change.
+
+    A command may generate a key that everyone can read, and a `file` task then protect it. The key outlives both.
+    """
+    observed = cache(partial(ObservedFiles, ledger))
+    for removal in removals:
+        former, applied = removal.former or {}, removal.entry.attributes or {}
+        has_modes = all(re.fullmatch(r"[0-7]{1,5}", str(each.get("mode"))) for each in (former, applied))
+        if removal.key.kind != "path" or not (removal.changes and has_modes):
+            continue
+        mode = f"{int(str(former['mode']), 8) & int(str(applied['mode']), 8):04o}"
+        if mode != former["mode"] and removal.key.identity in observed(removal.key.scope).created:
+            # An undo may also restore a mode that a task of an earlier run has set.
+            original = ledger.find([removal.key]).get(removal.key, removal.entry).original or {}
+            if original.get("mode") == former["mode"]:
+                yield removal.key, replace(removal, former={**former, "mode": mode})
+
+
+def _with_kept_mode(removal: Removal) -> Removal:
+    if removal.gone or (removal.changes and not removal.reason):
+        return replace(removal, reason="a command may have created it, so its mode is not widened")
+    return removal
+
+
+def _with_services(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> list[Removal]:
+    """Return `removals`, adjusted for the services whose package or unit file goes."""
+    losing_unit = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
+    removals = [_stopped(each) if each.key in losing_unit else each for each in removals]
+    stopping = {each.key for each in removals if new_service_state(each) == "stopped"}
+    removals = [_with_running(each, outcomes, stopping) for each in removals]
+    # `destroy --only` will not reach a database whose server has gone, so that command is not suggested.
+    without_server = {each.machine for each in removals if each.changes and each.key.kind == "service"}
+    without_server.update(scope for scope, _, _ in losing_unit)
+    return [
+        each.with_advice(removable_with=None) if each.machine in without_server and may_need_server(each) else each
+        for each in removals
+    ]
+
+
+def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> Iterator[Removal]:
+    """Yield `removals`. One that would point a working link back to a target that is gone becomes a failure."""
+    restored = {removal.key for removal in removals if removal.changes and removal.former}
+    for removal in removals:
+        former_target = None
+        if removal.changes and outcomes[removal.key].dangles:
+            former_target = replace(removal.entry, attributes=removal.former).link_target
+        if former_target and Key(removal.key.scope, *former_target) not in restored:
+            name = "" if "target" in removal.entry.secret or removal.is_secret else f" {former_target.identity}"
+            reason = (
+                f"the link's previous target{name} is missing; "
+                "restore the target, or use `destroy --force --only` on the link"
+            )
+            yield replace(removal, disposition=Disposition.FAIL, reason=reason).with_probe(diff=None)
+        else:
+            yield removal
+
+
+def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals` so that nothing counts as left in place in a directory that goes with its data."""
+    cleared = {removal.key for removal in removals if removal.changes and removal.probe.contents}
+    for removal in removals:
+        above = needs_of(removal.key.id, ()) if cleared and removal.remains else ()
+        goes = any(Key(removal.key.scope, *directory) in cleared for directory in above)
+        yield replace(removal, remains=False, reason="it is removed along with its directory") if goes else removal
+
+
+def _with_held_up(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals`. One that has to wait for a failed one becomes a failure, too."""
+    failed = [removal for removal in removals if removal.disposition is Disposition.FAIL]
+    groups = by_machine(removals)
+    graphs = {machine: Graph(groups[machine]) for machine in by_machine(failed)}
+    for removal in failed:
+        graphs[removal.machine].hold_up(removal)
+    for removal in removals:
+        cause = graphs[removal.machine].waits_for(removal) if removal.machine in graphs else None
+        yield replace(removal, disposition=Disposition.FAIL, reason=waiting_for(cause)) if cause else removal
+
+
+def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopping: Collection[Key]) -> Removal:
+    """Return the `removal` of a unit file with a note on those of its running units that nothing stops."""
+    units = outcomes[removal.key].units if removal.changes and removal.key.kind == "path" else ()
+    running = " ".join(unit for unit in units if Key(removal.key.scope, "service", unit) not in stopping)
+    if not running:
+        return removal
+    return replace(
+        removal.with_probe(runs_on=True),
+        reason=f"the service keeps running without its unit file; stop it with `systemctl stop {running}`",
+    )
+
+
+def _stopped(service: Removal) -> Removal:
+    """Return the removal of a service whose unit goes. It is stopped first, which records its state for an undo."""
+    if not service.remains:
+        return service
+    rule, reason = replace(service.rule, remove={"state": "stopped"}), "it is removed along with its unit file"
+    return replace(service, disposition=Disposition.REMOVE, rule=rule, reason=reason, former=None, remains=False)
+
+
+def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
+    """Return `removal` with what may be shown of its diff. Only the text of a task without secrets is safe."""
+    if not removal.probe.diff:
+        return removal
+    files = remover.project.secret_files
+    file = removal.key.id.file
+    files.add_recorded(remover.ledger, [removal.key.scope])
+    arguments = None
+    if removal.entry.may_show_text:
+        arguments = remover.ledger.arguments(removal.claim.arguments)
+    else:
+        files.add([file])
+    return removal.with_probe(diff=files.shown(removal.probe.diff, Writer(arguments=arguments), [file]))
+
+
+def _staying_dependents(
+    ledger: Ledger, removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]
+) -> Mapping[Key, LedgerEntry]:
+    """Return the entries that stay in the ledger, and that need the resource of one of `removals`.
+
+    A host may answer that another resource needs the one to be removed, as with packages. That one is then kept
+    for the other's sake, and can go with it later.
+    """
+    dependents_by_key = {
+        removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
+    }
+    leaving: set[Key] = set()
+    for removal in removals:
+        # It stays if it is needed by a managed resource that must be preserved, as a package is by its service.
+        is_needed = any(dependent.id in removal.preserved for dependent in dependents_by_key.get(removal.key, ()))
+        if removal.stops_managing and not is_needed:
+            leaving.add(removal.key)
+    dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving
+    return ledger.find(list(dependents)) if dependents else {}
+
+
+def _keep_if_undecryptable(ledger: Ledger, removal: Removal) -> Removal:
+    """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
+    is_restored = removal.disposition is Disposition.RESTORE
+    undo_data = map(ledger.content, removal.kept)  # what was saved with each change that is reverted
+    if is_restored and any(map(is_original_lost, undo_data)):
+        reason = "its previous content is encrypted with another key"
+        return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)
+    return removal

@@ -1,0 +1,121 @@
+"""Probe the removals of a prune or destroy, among which may be resources that existed before the first apply."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.readings import FILE_ATTRIBUTES, manifest_of
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.runs import read_runs
+from pyplay.state.plan.model.removals import Disposition
+from pyplay.state.removal.common.dispositions import as_existing, left_in_place
+from pyplay.state.removal.common.existing import with_existing_name
+from pyplay.state.removal.execute.probing import probe
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.ledger.model import Key
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.state.removal.execute.remover import Remover
+
+
+def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) -> list[Removal]:
+    """Like `probe`. A resource that existed before stays if its host shows that it is not safe to delete."""
+    removals = _with_unpacked_contents(remover.ledger, removals)
+    probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
+    refused = {each.key for each in probed if _is_needed_to_log_in(each) or (_is_refused(each) and _was_changed(each))}
+    if refused:  # the other removals may depend on these
+        removals = [_without_deleting(each) if each.key in refused else each for each in removals]
+        probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
+    return _with_tried_advice(remover, probed)
+
+
+def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals`, in which a path has the content that the newest of their archives has unpacked over it.
+
+    An archive reports only its new members, so the entry of an overwritten one still describes the first release.
+    """
+    archives = [each.entry for each in removals if each.key.kind == "archive" and each.stops_managing]
+    unpacked: dict[Key, tuple[str, str]] = {}  # the run and the content
+    for archive in sorted(archives, key=lambda entry: entry.run):
+        manifest = None if archive.accepted else manifest_of(archive, ledger.content)
+        for path, state in (manifest or {}).items():
+            content = state[FILE_ATTRIBUTES.index("content")] or ""
+            unpacked[archive.key._replace(kind="path", identity=path)] = archive.run, content
+    result: list[Removal] = []
+    for removal in removals:
+        run, content = unpacked.get(removal.key, ("", ""))
+        is_overwritten = removal.disposition is Disposition.REMOVE and run > removal.entry.run  # runs sort by time
+        result.append(replace(removal, unpacked=content) if is_overwritten else removal)
+    return result
+
+
+def _with_tried_advice(remover: Remover, removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals`, without advice that would not work. A line gets the diff of its removal, for its text."""
+    advised = (each for each in removals if each.advice.existing_name and each.machine not in remover.unreachable)
+    trials = [replace(as_existing(each), matched_by=each.advice.existing_name) for each in advised]
+    lines = [each for each in trials if _shows_line(each)]
+    others = [each for each in trials if not _shows_line(each)]
+    tried = {each.key: each for each in (*probe(remover, lines, diff=True), *probe(remover, others))}
+    result: list[Removal] = []
+    for removal in removals:
+        trial = tried.get(removal.key)
+        if trial is None:
+            result.append(removal)
+        else:
+            name = "" if _is_needed_to_log_in(trial) or _is_refused(trial) else trial.matched_by
+            diff = trial.probe.diff if kind_of(removal.key.kind).is_part else None
+            result.append(with_existing_name(removal, name).with_probe(diff=diff))
+    return result
+
+
+def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals`, of which none restores a text that a task had declared, such as a rotated password.
+
+    Up to 0.9, such a text was saved as the original. Only the change records of those runs show where it came from.
+    """
+    former_texts: dict[Key, object] = {}
+    for removal in removals:
+        text = (removal.former or {}).get("content")
+        if removal.changes and text and text != (removal.entry.attributes or {}).get("content"):
+            former_texts[removal.key] = text
+    old_runs = [run for run in read_runs(ledger) if not run.revision] if former_texts else []
+    own: set[Key] = set()
+    for entry in (change.previous for run in old_runs for change in ledger.changes(run.name)):
+        if entry and entry.key in former_texts and not entry.accepted:
+            is_declared = any(claim.present and "content" in claim.watched for claim in entry.claims)
+            if is_declared and (entry.attributes or {}).get("content") == former_texts[entry.key]:
+                own.add(entry.key)
+    reason = "its earlier text was the playbook's own, so it is not restored"
+    return [
+        left_in_place(replace(each, former=None, kept=()), reason) if each.key in own else each for each in removals
+    ]
+
+
+def _was_changed(removal: Removal) -> bool:
+    """Whether pyplay has changed a path, and has saved what it was before."""
+    return removal.key.kind == "path" and bool(removal.entry.original and removal.kept)
+
+
+def _shows_line(removal: Removal) -> bool:
+    return removal.key.kind == "part" and removal.entry.may_show_text
+
+
+def _is_refused(removal: Removal) -> bool:
+    """Whether the host keeps a resource that existed before, for example because a package ships it."""
+    return removal.existing and removal.remains
+
+
+def _is_needed_to_log_in(removal: Removal) -> bool:
+    return bool(removal.matched_by) and removal.probe.may_lock_out
+
+
+def _without_deleting(removal: Removal) -> Removal:
+    """Return `removal` changed so that its resource stays. A path that pyplay has changed is restored as usual."""
+    removal = replace(removal, existing=False, matched_by="", force=False)
+    if _was_changed(removal):
+        return replace(removal, disposition=Disposition.RESTORE, former=removal.entry.original)
+    return left_in_place(removal, "pyplay's login may need it, so only its exact key removes it")

@@ -1,0 +1,33 @@
+"""Read resources on their hosts, to compare them with what a removal or a rollback wants."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import LedgerEntry
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.ledger.model import Claim, Key
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.state.removal.execute.remover import Remover
+
+
+def read_states(remover: Remover, claims: Mapping[Key, Claim]) -> dict[Key, Attributes | None]:
+    """Return the attributes of each resource that can be read in the way of its claim. None if it does not exist."""
+    if not claims:
+        return {}
+    from pyplay.state.calls.direct_calls import call_hosts  # noqa: PLC0415  # these load the workers' code
+    from pyplay.state.inspection.machine_state import MachineState  # noqa: PLC0415
+    from pyplay.state.inspection.state_reader import Baseline, Request, StateReader  # noqa: PLC0415
+
+    requests: defaultdict[str, list[Request]] = defaultdict(list)
+    for key, claim in claims.items():
+        requests[claim.machine or claim.host].append(Request(LedgerEntry(key=key, claims=(claim,)), claim))
+    ledger = remover.ledger
+    readers = {machine: StateReader(ledger, machine, Baseline.INTENTS, own) for machine, own in requests.items()}
+    guard = remover.guard if remover.guard and remover.guard.undoing else None
+    answers = call_hosts(remover.project, ledger, readers, guard=guard).values()
+    return {key: state for each in answers if isinstance(each, MachineState) for key, state in each.observed.items()}

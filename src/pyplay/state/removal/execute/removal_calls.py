@@ -1,0 +1,603 @@
+"""Carry out the removals on one machine, in order. A removal deletes a resource or restores its former state.
+
+Some resources, such as files, are handled by pyplay's own undo module, which takes many resources in one call (see
+`undo_module`). Any other resource is undone by the module that manages it (see `by_module`).
+
+This code runs in a worker, and calls modules without a playbook (see `direct_calls`).
+
+If the removal of a file fails, its directory stays, but unrelated removals go on. A resource that an undo fails to
+bring back is tried again when others have come back.
+
+`RemovalCall` also runs the lifecycle actions before and after each removal. `remove_replaced` uses it in the middle of
+an apply, to remove the old resources of a replacement.
+"""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from functools import partial
+from itertools import chain, groupby, takewhile
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import MACHINE, update
+from pyplay.ledger.drift import groups_of
+from pyplay.ledger.machines import may_use
+from pyplay.ledger.observed_files import record_left_home
+from pyplay.ledger.resources.entries import BadResourceError
+from pyplay.ledger.resources.kept import PLACE
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.user_directories import user_directories
+from pyplay.state.calls.examine import place_of
+from pyplay.state.calls.protocol import IDS
+from pyplay.state.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
+from pyplay.state.plan.render.access_lines import controls_access
+from pyplay.state.removal.common.dispositions import describe, waiting_for
+from pyplay.state.removal.common.needs import may_bring, users_of
+from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.rules import bare_name
+from pyplay.state.removal.common.undo_data import undo_data_of
+from pyplay.state.removal.execute.by_module import ModuleUndo, creating_call, failure
+from pyplay.state.removal.execute.lockout import may_grant_sudo, with_lockouts
+from pyplay.state.removal.execute.masked_errors import masked_error
+from pyplay.state.removal.execute.outcomes import UNREACHABLE, save_changes, transaction_of
+from pyplay.state.removal.execute.trust import safe_route, untrusted_creator
+from pyplay.state.removal.execute.undo_module import (
+    arguments_for,
+    build_undo_module,
+    change_in,
+    item_for,
+    outcome_of,
+    size_of,
+    uses_undo_module,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.ledger.model import Key
+    from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.calls.direct_mode import DirectAccess
+    from pyplay.tasks.actions.base import Remote
+    from pyplay.tasks.remote import TaskRemote
+
+
+_MAX_CALL_BYTES = 4_000_000  # the size at which a call of the undo module is split
+_MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C
+_CALL_ERRORS = (AuthorError, BadResourceError, BecomeError, RunnerError)
+_OTHER_ACCOUNT = "the resource was created in a different account or region; check the environment and the profile"
+_UNKNOWN_ACCOUNT = (
+    "the resource was not found, but may be in another account or region; if it was deleted, run `pyplay ledger forget`"
+)
+_OTHER_MACHINE = (
+    "this host name now refers to a different machine; remove its records with `pyplay ledger forget`, "
+    "or run `pyplay ledger rebind` if only the address changed"
+)
+
+
+class RemovalCall:
+    """Carries out `removals`. If `check` is set, it only predicts their outcomes, with their `diff` if wanted.
+
+    A removal is sent only to the machine that has reported its resource. With a `run`, each removal is first
+    recorded as a change of that run. With `stops`, no removal is tried after the first failure.
+    """
+
+    def __init__(
+        self,
+        ledger: Ledger,
+        removals: Sequence[Removal],
+        run: str = "",
+        *,
+        check: bool,
+        diff: bool = False,
+        stops: bool = False,
+    ) -> None:
+        self._ledger = ledger
+        self._removals = removals
+        self._run = "" if check else run
+        self._check = check
+        self._diff = diff
+        self._stops = stops
+        self._graph: Graph | None = None  # None until a removal fails; it then says which others have to wait
+        self._leaving = {removal.key.id for removal in removals}  # a module's call may affect no other resource
+        self._returning = {  # the resources that do not exist now, and are brought back
+            removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
+        }
+
+        # Filled while the removals are made.
+        self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
+        self._user_directories: dict[str, dict[str, str]] = {}  # by scope
+        self._unsettled_services: dict[Key, tuple[Remote, ModuleUndo]] = {}  # those that are not as their calls said
+        self._is_retrying = False  # whether all removals have had their first attempt
+        self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
+        # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
+        self._state: Any = None
+
+    async def __call__(self, connect: DirectAccess) -> list[RemovalAnswer]:
+        """Return the outcomes in order. There are fewer than removals if the machine had to stop."""
+        if any(removal.probe.may_lock_out for removal in self._removals):
+            await self._log_in_ahead(connect)
+        outcomes = await self._attempt(connect, self._removals)
+        if self._check:
+            outcomes = _with_assumed_successes(self._removals, outcomes)
+            if not connect.is_locked_out:
+                outcomes = await with_lockouts(connect, self._removals, outcomes)
+            pairs = zip(self._removals, outcomes, strict=False)
+            return [outcome if self._shows_diff(removal) else replace(outcome, diff=None) for removal, outcome in pairs]
+        # Retry the resources that have not come back, for as long as each attempt brings back at least one.
+        self._is_retrying = True
+        has_progressed = len(outcomes) == len(self._removals)  # there is no retry if the machine had to stop
+        while has_progressed:
+            waiting = [n for n, removal in enumerate(self._removals) if removal.returns and not outcomes[n].is_complete]
+            answers = await self._attempt(connect, [self._removals[number] for number in waiting])
+            for number, answer in zip(waiting, answers, strict=False):
+                outcomes[number] = answer
+            has_progressed = any(answer.is_complete for answer in answers)
+        pairs = zip(self._removals, outcomes, strict=False)
+        return [await self._service_failure(removal) or outcome for removal, outcome in pairs]
+
+    async def _service_failure(self, removal: Removal) -> RemovalAnswer | None:
+        """Return a failure if the service of `removal` is still not as wanted, now that all removals are made.
+
+        A socket or a timer starts a stopped service again, until its own unit or its package is gone.
+        """
+        if removal.key not in self._unsettled_services:
+            return None
+        remote, call = self._unsettled_services[removal.key]
+        try:
+            if await call.unreached(remote):
+                await call.repeat(remote)
+                if names := await call.unreached(remote):
+                    reason = f"the module reported success, but `{names[0]}` is not restored"
+                    return RemovalAnswer(Status.FAILED, reason)
+        except (HostUnreachable, *_CALL_ERRORS) as error:
+            return failure({"msg": error})
+        return None
+
+    async def _log_in_ahead(self, connect: DirectAccess) -> None:
+        """Become each user that the removals need while that still works, and keep those sessions."""
+        connect.keeps_login = True
+        distinct_routes = {dumps(removal.claim.route): removal.claim.route for removal in self._removals}
+        for route in distinct_routes.values():
+            with suppress(AuthorError, BecomeError, HostUnreachable, RunnerError):  # its removals report that
+                await connect.identify(route)
+
+    def _shows_diff(self, removal: Removal) -> bool:
+        return self._diff or (self._check and controls_access(removal.key.id))
+
+    async def _attempt(self, connect: DirectAccess, due: Sequence[Removal]) -> list[RemovalAnswer]:
+        """Try each of the `due` removals once, and return their outcomes. There are fewer if the machine must stop."""
+        outcomes: list[RemovalAnswer] = []
+        while len(outcomes) < len(due):
+            rest = due[len(outcomes) :]
+            if self._graph and (cause := self._graph.waits_for(rest[0])):
+                outcomes.append(RemovalAnswer(Status.FAILED, waiting_for(cause)))
+                continue
+            # Once a removal has failed, any later one may have to wait. So the rest are sent one at a time.
+            for removals, items in self._calls(rest[:1] if self._graph else rest):
+                try:
+                    answers = await self._remove_with_actions(connect, removals, items)
+                except HostUnreachable as error:
+                    return [*outcomes, replace(failure({"msg": error}), reason=UNREACHABLE)]
+                except _CALL_ERRORS as error:
+                    answers = [failure({"msg": error})] * len(removals)
+                outcomes += map(self._with_masked_error, removals, answers, strict=False)
+                answered = zip(removals, answers, strict=False)
+                # A failure holds up nothing in check mode. Nor does a resource that has not come back, which is retried
+                # later.
+                failed = [each for each, answer in answered if not (self._check or answer.is_complete or each.returns)]
+                if (failed and self._stops) or any(answer.halts for answer in answers):
+                    return outcomes
+                for removal in failed:
+                    self._graph = self._graph or Graph(self._removals)
+                    self._graph.hold_up(removal)
+                if failed or len(answers) < len(removals):
+                    break  # group the remaining removals anew
+        return outcomes
+
+    def _with_masked_error(self, removal: Removal, answer: RemovalAnswer) -> RemovalAnswer:
+        """If `answer` quotes an error, return it with that error in its `reason`, and without the task's secrets."""
+        blob = self._ledger.blob(removal.claim.arguments) if answer.status is Status.FAILED and answer.quote else None
+        if blob is None or self._ledger.codec.usable_arguments(blob) is None:
+            return answer
+        error = masked_error(answer.quote, removal, *self._ledger.codec.read_arguments(blob))
+        return replace(answer, reason=f"{answer.reason}: {error}" if answer.reason else error, quote="")
+
+    async def _remove_with_actions(
+        self, connect: DirectAccess, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
+    ) -> list[RemovalAnswer]:
+        """Carry out the removals of one call, and run their `action_trigger` actions.
+
+        Only the first removal of a call can have `before` actions, and only the last can have `after` actions.
+        """
+        first = removals[0]
+        route = safe_route(self._ledger, first)
+        if route is None:
+            reason = "cannot be undone: part of the undo data comes from a task run as another user, and is not trusted"
+            return [RemovalAnswer(Status.LEFT, reason)]
+        if self._check and first.returns and not self._returning.isdisjoint(users_of(route)):
+            # Check mode cannot run as a user who has yet to come back.
+            return [RemovalAnswer(Status.DONE)] * len(removals)
+        identity = await connect.identify(route)
+        recorded_machine = self._ledger.document(MACHINE, first.machine).body
+        if not all(may_use(recorded_machine, identity, removal.key, removal.claim) for removal in removals):
+            return [RemovalAnswer(Status.FAILED, _OTHER_MACHINE)] * len(removals)
+        for removal in removals:
+            connect(route).check_allowed(removal.claim.module)
+
+        actions_before = () if self._check else first.before
+        complaints, halts = await _run_actions(connect, self._ledger, actions_before)
+        if halts:
+            return [RemovalAnswer(Status.FAILED, "the resource was not removed", complaints=complaints, halts=True)]
+
+        # Only the undo module has `items`. For a run, it is first asked for what an undo will need.
+        if items and self._run:
+            answers = await self._save_and_remove(connect(route), route, removals, items)
+        elif items:
+            answers = await self._remove_by_undo_module(connect(route, check_mode=self._check), items)
+        else:
+            answers = [await self._remove_by_module(connect, first)]
+
+        are_all_done = len(answers) == len(removals) and all(answer.is_complete for answer in answers)
+        actions_after = removals[-1].after if are_all_done and not self._check else ()
+        later_complaints, halts = await _run_actions(connect, self._ledger, actions_after)
+        last = answers[-1]
+        complaints += (*last.complaints, *later_complaints)
+        answers[-1] = replace(last, complaints=complaints, halts=halts)
+        return answers
+
+    def _calls(self, due: Sequence[Removal]) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
+        """Group the removals into calls, and yield a pair (removals, items) for each call.
+
+        `items` are the arguments for the undo module, one for each removal. They are empty if another module is used.
+        """
+        groups = groupby(due, lambda removal: (uses_undo_module(removal), safe_route(self._ledger, removal)))
+        for (is_for_undo_module, route), group in groups:
+            has_items = is_for_undo_module and route is not None
+            removals: list[Removal] = []
+            items: list[dict[str, Any]] = []
+            size = 0
+            for removal in group:
+                if removal.before and removals:  # actions can run only between two calls
+                    yield removals, items
+                    removals, items, size = [], [], 0
+                removals.append(removal)
+                if has_items:
+                    items.append(self._item(removal))
+                    size += size_of(items[-1])
+                is_full = len(items) >= _MAX_CALL_PATHS and removal.key.kind == "path" and not self._check
+                if not has_items or removal.after or is_full or size > _MAX_CALL_BYTES:
+                    yield removals, items
+                    removals, items, size = [], [], 0
+            if removals:
+                yield removals, items
+
+    def _item(self, removal: Removal) -> dict[str, Any]:
+        """Return what the undo module is sent for `removal`."""
+        undo_data = undo_data_of(self._ledger, removal)
+        item = item_for(removal, undo_data, untrusted_creator(removal, undo_data))
+        item["diff"] = self._shows_diff(removal) or (self._check and may_grant_sudo(removal))
+        # The probe found the path missing, so a file there now is from the script of a package that has come back.
+        if removal.key.kind == "path" and removal.key.id in self._returning and self._reinstalled and not self._check:
+            item["force"] = True
+        if names := kind_of(removal.key.kind).removal_options:
+            arguments = self._arguments(removal) or {}
+            given = {name: arguments[name] for name in names if arguments.get(name)}
+            item["options"] = {
+                name: ",".join(map(str, value if is_list(value) else [value])) for name, value in given.items()
+            }
+        return item
+
+    def _arguments(self, removal: Removal) -> Mapping[str, Any] | None:
+        """Return the arguments of the call that made the resource, or None if they cannot be decrypted.
+
+        A package's dependency, for example, is reported only when it is installed, so its arguments are not encrypted
+        again when the key changes. Those of the package that it came with are used instead.
+        """
+        came_with = removal.claim.along
+        sources = (other.claim for other in self._removals if other.key.id in came_with)
+        claims = chain([removal.claim], (claim for claim in sources if claim.module == removal.claim.module))
+        for claim in claims:
+            arguments = self._ledger.arguments(claim.arguments)
+            if arguments is not None:
+                return arguments
+        return None
+
+    async def _remove_by_module(self, connect: DirectAccess, removal: Removal) -> RemovalAnswer:
+        """Carry out `removal` with the module that manages its resource, from the recorded arguments."""
+        arguments = self._arguments(removal)
+        if arguments is None:
+            return RemovalAnswer(Status.FAILED, "the task's arguments are encrypted with another key")
+        undo_data = undo_data_of(self._ledger, removal)
+        module = removal.claim.module
+        declaration = (
+            cast("TaskRemote", connect(removal.claim.route)).declaration(module)
+            if traits_of(module).is_third_party
+            else None
+        )
+        if declaration and not declaration.by_id:
+            others = (claim for claim in removal.claims[1:] if claim.present and claim.module == module)
+            calls = [arguments, *filter(None, (self._ledger.arguments(claim.arguments) for claim in others))]
+            arguments = creating_call(declaration, removal, calls, undo_data.get(PLACE))
+            if isinstance(arguments, RemovalAnswer):
+                return arguments
+        remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
+        call = ModuleUndo(removal, arguments, undo_data, self._directories_to_check(removal))
+        if removal.key.kind == "service":
+            if removal.matched_by and self._check:
+                item = {"kind": "system_service", "id": removal.key.identity}
+                [outcome] = await self._remove_by_undo_module(remote, [item])
+                if not outcome.is_complete:
+                    return outcome
+            return await self._revert_service(remote, removal, call, undo_data.get("links"))
+        if removal.returns:
+            if refusal := await self._refusal_for_taken_id(remote, removal):
+                return refusal
+            outcome = await self._bring_back(remote, removal, call)
+            return await self._restore_apt_mark(remote, removal, outcome)
+        if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
+            # The undo module only checks that the group is unused, apart from the users who are about to leave it.
+            name = removal.key.identity
+            leaving = [user.key.identity for user in self._users if _leaves_group(user, name)]
+            [outcome] = await self._remove_by_undo_module(remote, [{"kind": "group", "id": name, "leaving": leaving}])
+            if outcome.status is not Status.DONE:
+                return outcome
+        outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
+        # `IDS` holds the ids that a cloud has given to the resources of the recorded call.
+        if outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None:
+            # A cloud resource also seems to be gone if the call has looked in the wrong account or region.
+            looked_in = await place_of(remote, removal.claim.module, arguments)
+            undo_data_of_all_runs = json.loads(self._ledger.content(removal.entry.kept) or "{}")
+            made_in = undo_data_of_all_runs.get(PLACE)
+            if looked_in is not None and (not looked_in or looked_in != made_in):
+                return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)
+        if self._check and removal.key.kind == "htpasswd_user" and outcome.status is Status.DONE:
+            # A file that pyplay created is removed only if it is empty by then.
+            await self._remove_by_undo_module(remote, [{"kind": "htpasswd_user", "id": removal.key.identity}])
+        if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
+            self._users.append(removal)
+        if removal.key.kind == "user" and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:
+            return await self._with_remaining_home(remote, removal, call.resources, outcome)
+        return await self._restore_apt_mark(remote, removal, outcome)
+
+    async def _revert_service(
+        self, remote: Remote, removal: Removal, call: ModuleUndo, links: str | None
+    ) -> RemovalAnswer:
+        """Make the `call` for a service, give its unit the saved `links` again, and read the result back.
+
+        systemctl would create only the links that the unit file lists, and deletes none if that file is gone.
+        """
+
+        async def set_links(scope: str) -> RemovalAnswer:
+            item = {"kind": "unit_links", "id": removal.key.identity, "links": links, "scope": scope}
+            [answer] = await self._remove_by_undo_module(remote, [item])
+            return answer
+
+        has_returned = False
+        if links:  # disabling a unit that `systemctl link` has added deletes the unit itself
+            definition = await set_links("definition")
+            has_returned = definition.status is Status.DONE
+            if not definition.is_complete or (has_returned and self._check):
+                return definition
+        if removal.returns:
+            outcome = await self._bring_back(remote, removal, call)
+        else:
+            outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
+        if not outcome.is_complete:
+            return outcome
+        is_changed = outcome.status is Status.DONE or has_returned
+        was_enabled = (removal.entry.attributes or {}).get("enabled") and not (removal.former or {}).get("enabled")
+        linking = outcome
+        if links or was_enabled:
+            linking = await set_links("all" if links and is_changed else "dangling")
+        if not linking.is_complete:
+            return linking
+        if is_changed and not self._check and await call.unreached(remote):
+            self._unsettled_services[removal.key] = remote, call
+        return replace(outcome, status=Status.DONE) if is_changed or linking.status is Status.DONE else outcome
+
+    async def _restore_apt_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
+        """If `removal` has put back a package's version, put back its `apt-mark`, too. Return the outcome of both."""
+        is_put_back = removal.key.kind == "package" and removal.former and outcome.is_complete and not self._check
+        # "automatic" says whether apt had marked the package as a mere dependency.
+        if not is_put_back or "automatic" not in undo_data_of(self._ledger, removal):
+            return outcome
+        [marked] = await self._remove_by_undo_module(remote, [self._item(removal)])
+        return outcome if marked.is_complete else marked
+
+    async def _with_remaining_home(
+        self, remote: Remote, removal: Removal, changes: Sequence[Resource], outcome: RemovalAnswer
+    ) -> RemovalAnswer:
+        """Return the `outcome` of removing a user, with the path and owner of its home if that remains."""
+        user = next(each.before for each in changes if each.id == removal.key.id) or {}
+        item = {"kind": "home", "id": removal.key.identity, "home": user.get("home", "")}
+        [answer] = await self._remove_by_undo_module(remote, [item])
+        if answer.reason and not self._check:
+            record_left_home(self._ledger, removal.key.scope, item["home"], removal.key.identity)
+        reason = answer.reason if answer.is_complete else "its home directory could not be checked"
+        return replace(outcome, reason=reason, quote=answer.quote)
+
+    def _directories_to_check(self, removal: Removal) -> Mapping[str, str] | None:
+        """If `removal` restores a removed user, return the recorded directories whose owners the host checks."""
+        if removal.key.kind != "user" or removal.key.id not in self._returning or self._check:
+            return None
+        scope = removal.key.scope
+        if scope not in self._user_directories:
+            self._user_directories[scope] = user_directories(self._ledger.entries(scope).values())
+        return self._user_directories[scope]
+
+    async def _refusal_for_taken_id(self, remote: Remote, removal: Removal) -> RemovalAnswer | None:
+        """Return the outcome if `removal` restores a removed user or group whose id another account has now."""
+        kind, name = removal.key.id
+        number = (removal.former or {}).get(kind_of(kind).number_option or "")
+        if removal.key.id not in self._returning or not isinstance(number, int):
+            return None
+        leaving = [each.identity for each in self._leaving - self._returning if each.kind == kind]
+        item = {"kind": "account_id", "id": name, "account": kind, "number": number, "leaving": leaving}
+        [answer] = await self._remove_by_undo_module(remote, [item])
+        return None if answer.is_complete else answer
+
+    def _save(self, removal: Removal, change: Resource) -> None:
+        if self._run:
+            save_changes(self._ledger, self._run, removal.claim.route, [(removal, change)])
+
+    async def _bring_back(self, remote: Remote, removal: Removal, call: ModuleUndo) -> RemovalAnswer:
+        """Make the `call` that brings a resource back, and any further calls that its kind needs."""
+        if removal.key.id in self._reinstalled and self._reinstalled[removal.key.id] == removal.former:
+            # It has come as a dependency. Asking for it by name marks it as installed explicitly.
+            if removal.is_implied or self._check:
+                return RemovalAnswer(Status.DONE)
+            return await call.repeat(remote)
+        refreshing = kind_of(removal.key.kind).refreshing(bare_name(removal.claim.module))
+        if refreshing and self._is_retrying and not removal.is_implied:
+            await remote.module(removal.claim.module, refreshing)
+        outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
+        if not outcome.is_complete:
+            return outcome
+        id_ranges = None if self._check else undo_data_of(self._ledger, removal).get("subordinate_ids")
+        if id_ranges is not None:  # it is a user
+            completed = await call.repeat(remote)  # useradd ignores the expiry date of a system account
+            if id_ranges and completed.is_complete:
+                [completed] = await self._remove_by_undo_module(remote, [self._item(removal)])
+            return completed if completed.reason else outcome
+        self._reinstalled |= {each.id: each.after for each in call.resources if each.id.kind == "package"}
+        was_running = removal.key.kind == "service" and (removal.former or {}).get("state") == "started"
+        if was_running and self._reinstalled and not self._check:
+            return await call.repeat(remote, state="restarted")  # its package may have started it without its files
+        return outcome
+
+    async def _save_and_remove(
+        self, remote: Remote, route: JsonObject, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
+    ) -> list[RemovalAnswer]:
+        """Record what `items` are about to change, and then remove them, as many at a time as one answer can hold."""
+        outcomes: list[RemovalAnswer] = []
+        while len(outcomes) < len(items) and all(outcome.is_complete for outcome in outcomes):
+            rest = items[len(outcomes) :]
+            answers = await self._call_undo_module(remote, rest, saves=True)
+            saved = list(takewhile(lambda answer: outcome_of(answer).is_complete, answers))
+            if not saved:
+                return [*outcomes, outcome_of(answers[0])]
+            answered = zip(removals[len(outcomes) :], saved, strict=False)
+            # A rollback also restores what a newer revision has deleted. That destroys nothing.
+            done = ((each, answer) for each, answer in answered if answer["status"] == Status.DONE and not each.returns)
+            changes = [(each, change_in(answer, each)) for each, answer in done]
+            save_changes(self._ledger, self._run, route, changes)
+            outcomes += await self._remove_by_undo_module(remote, rest[: len(saved)])
+        return outcomes
+
+    async def _remove_by_undo_module(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[RemovalAnswer]:
+        answers = await self._call_undo_module(remote, items, saves=False)
+        return [outcome_of(answer) for answer in answers]
+
+    async def _call_undo_module(self, remote: Remote, items: Sequence[Mapping[str, Any]], *, saves: bool) -> list[Any]:
+        """Send `items` to the undo module in one call, and return its answers in order. There is at least one.
+
+        With `saves`, the module changes nothing, and answers with what an undo will need.
+        """
+        # The undo module has no name to call it by. `examiner` has it sent in the place of `ping`.
+        options: dict[str, Any] = {"examiner": build_undo_module, "check_mode": self._check or saves}
+        arguments = {**arguments_for(items), "state": self._state, "saves": saves}
+        result = await remote.module("ansible.builtin.ping", arguments, **options)
+        answers = result.get("answers")
+        if result.get("failed") or not is_list(answers) or not answers:
+            return [{"status": Status.FAILED, "quote": failure(result).quote}] * len(items)
+        if self._check:
+            self._state = result.get("state")
+        return answers[: len(items)]
+
+
+def _with_assumed_successes(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
+    """Return the `outcomes` of check mode, with a success for each removal that check mode cannot try.
+
+    Say that an undo brings back a file, and then restores a line in it. In check mode the file is still missing, so the
+    host answers that there is nothing to restore.
+    """
+    if not any(outcome.status is Status.DONE for outcome in outcomes):
+        return outcomes
+    returned: list[ResourceId] = []
+    answers: list[RemovalAnswer] = []
+    for removal, outcome in zip(removals, outcomes, strict=False):
+        if removal.returns:
+            cannot_be_tried = outcome.obstacle is Obstacle.MISSING
+            if cannot_be_tried or outcome.status is Status.DONE:
+                returned.append(removal.key.id)
+        else:
+            seems_gone = outcome.status is Status.GONE
+            cannot_be_tried = seems_gone and any(may_bring(resource, removal.key.id) for resource in returned)
+        answers.append(RemovalAnswer(Status.DONE) if cannot_be_tried else outcome)
+    return answers
+
+
+async def _run_actions(
+    connect: DirectAccess, ledger: Ledger, actions: Sequence[Mapping[str, Any]]
+) -> tuple[tuple[str, ...], bool]:
+    """Run `actions`; return their failure messages, and whether the last failure stops the host."""
+    complaints: tuple[str, ...] = ()
+    for action in actions:
+        if complaint := await connect.act(action, ledger):
+            complaints += (complaint,)
+            if not action["goes_on"]:
+                return complaints, True
+    return complaints, False
+
+
+def _leaves_group(user: Removal, group: str) -> bool:
+    """Whether the removal `user`, which deletes or restores a user account, takes that user out of `group`."""
+    is_member = _is_member(user.entry.attributes or {}, group)
+    was_member = _is_member(user.former or {}, group)
+    return user.disposition is Disposition.REMOVE or (is_member and not was_member)
+
+
+def _is_member(user: Attributes, group: str) -> bool:
+    return group in (user.get("group"), *groups_of(user))
+
+
+async def remove_replaced(
+    ledger: Ledger, removals: Sequence[Removal], run: str, connect: DirectAccess
+) -> RemovalAnswer:
+    """Carry out and record `removals`, just before the task that replaces them. All must be in the same scope.
+
+    Nothing is removed unless all of the removals still match the plan. If all are made, the answer's `reason` names the
+    homes that remain.
+    """
+    scope = removals[0].key.scope
+    changing = [removal for removal in removals if removal.changes]
+    entries = ledger.entries(scope)
+    for removal in removals:
+        now = entries.get(removal.key)
+        then = removal.entry
+        if now is None or (now.claims, now.ownership, now.tainted) != (then.claims, then.ownership, then.tainted):
+            return RemovalAnswer(Status.LEFT, f"{describe(then)} was updated in the ledger after the plan")
+    predicted = await RemovalCall(ledger, changing, check=True)(connect)
+    if obstacle := _first_failure(changing, predicted):
+        return obstacle
+    outcomes = await RemovalCall(ledger, changing, run, check=False, stops=True)(connect)
+    answered = zip(changing, outcomes, strict=False)
+    completed = [(removal, outcome) for removal, outcome in answered if outcome.is_complete]
+    if len(completed) == len(changing):
+        completed += [(removal, RemovalAnswer(Status.DONE)) for removal in removals if not removal.changes]
+    update(ledger, lambda: transaction_of(ledger.entries(scope), completed, run))
+    complaints = tuple(text for outcome in outcomes for text in outcome.complaints)
+    remainders = [outcome.remainder_of(removal) for removal, outcome in completed]
+    done = RemovalAnswer(Status.DONE, "; ".join(filter(None, remainders)), complaints=complaints)
+    return _first_failure(changing, outcomes) or done
+
+
+def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer]) -> RemovalAnswer | None:
+    """Return the outcome that explains why some of `removals` were not made, or None if all were made."""
+    for removal, outcome in zip(
+        removals, (*outcomes, RemovalAnswer(Status.FAILED, "no response from the host")), strict=False
+    ):
+        if outcome.halts:
+            return RemovalAnswer(Status.FAILED, outcome.complaints[-1])
+        if not outcome.is_complete:
+            reason = outcome.worded_for(removal).reason
+            return RemovalAnswer(outcome.status, f"{describe(removal.entry)} cannot be replaced: {reason}")
+    return None

@@ -1,0 +1,263 @@
+"""Carry out the removals of an undo in the batches of its run, with their handlers, and optionally with the drain.
+
+A rolling play usually takes a host out of service in its `pre_tasks`, and checks and returns it in its `post_tasks`.
+With `--run-pre-post-tasks`, an undo runs those around each batch.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.history.pending_work import notification_work
+from pyplay.history.queries import failed_hosts
+from pyplay.language.inventory.patterns import HostNames
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.sections import Section
+from pyplay.ledger.runs import amend
+from pyplay.report.shown import join_names
+from pyplay.scheduler.context import Observer
+from pyplay.state.plan.model.removals import Disposition, by_machine
+from pyplay.state.recording.controller.rollouts import unfinished_of
+from pyplay.state.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
+from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.selection import PRE_POST_OPTION
+from pyplay.state.removal.execute.dry_run import Rehearsal
+from pyplay.state.removal.execute.remover import FAILED
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.history.pending_work import ByHost, PendingWork
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.graph_run.targets import TaskNeeds
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.rollout import Rollout
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.state.removal.execute.notifying import FindPlaybooks, RemovalHandlers
+    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class Rollback:
+    """The batches in which the undo of `run` makes its `removals`, and runs the handlers that are `pending`.
+
+    With `drains`, each batch of a rolling play also runs the `pre_tasks` and `post_tasks`. A host that the run has left
+    unfinished then gets a batch even if it has nothing to roll back.
+    """
+
+    def __init__(
+        self,
+        remover: Remover,
+        handlers: RemovalHandlers,
+        run: RunRecord,
+        rollouts: Sequence[Rollout],
+        *,
+        removals: Sequence[Removal],
+        pending: Mapping[HostTask, Mapping[str, PendingWork]],
+        drains: bool,
+    ) -> None:
+        self._remover = remover
+        self._handlers = handlers
+        self._run = run
+        self._pending = pending
+        self._drains = drains
+        self._unfinished = {play: set(hosts) for play, hosts in unfinished_of(remover.ledger, run).items()}
+        failed = set[str]().union(*self._unfinished.values())
+        if run.rollouts is None:  # its release has recorded no failures in the ledger
+            failed |= failed_hosts(run.name) | {task.host for task in pending}
+        self._schedule, self._removals = Schedule(rollouts, failed), removals
+        self._maybe_drained = [
+            HostTask(host, play)
+            for play, hosts in self._unfinished.items()
+            for host in sorted(hosts)
+            if self._schedule.rollout_at(play).is_rolling and remover.covers_host(host)
+        ]
+        self._tasks = [*pending, *(self._maybe_drained if drains else ())]
+        self._plays = {play.address: play for play in handlers.runs.plays}
+        self._make_batches()
+
+    def _make_batches(self) -> None:
+        """Set `batches`, and `drained`, which has the hosts whose sections run by the address of their play."""
+        unreachable = self._remover.unreachable
+        # Without its drain, nothing of a host is rolled back, even on other machines.
+        omitted = unreachable if self._drains else set[str]()
+        removals = [each for each in self._removals if each.claim.host not in omitted]
+        self.batches = self._schedule.batches(removals, self._tasks, unreachable)
+        self.drained: defaultdict[str, list[str]] = defaultdict(list)
+        for batch in self.batches:
+            if self._drains and batch.rollout.is_rolling:
+                self.drained[batch.rollout.play] += batch.hosts
+        self._handlers.runs.with_sections = list(self.drained)
+
+    def rehearse(self) -> Rehearsal:
+        """Check that the handlers and sections can run. Hosts that do not answer leave the batches."""
+        self._handlers.runs.workers(self.batches)
+        rehearsal = Rehearsal(self._handlers.runs, self._due_handlers(), self.drained)
+        rehearsal.run()
+        self._remover.unreachable |= rehearsal.unreachable
+        self._make_batches()
+        return rehearsal
+
+    def _due_handlers(self) -> ByHost:
+        """Return the handlers that are to run."""
+        due: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
+        for task in (task for batch in self.batches for task in batch.tasks):
+            if task in self._pending:
+                due[task.host].update(self._pending[task])
+        for removal in (removal for batch in self.batches for removal in batch.removals):
+            for host, _play, name in removal.notifications.handlers:
+                work = notification_work(name, "")
+                due[host][work.key] = work
+        return due
+
+    def without_repeated(self, actions: Iterable[Removal]) -> list[Removal]:
+        """Return `actions` without the `pre_tasks` and `post_tasks` that run again."""
+        plays = [self._plays[address] for address in self.drained if address in self._plays]
+        sections = Section(block for play in plays for block in (*play.pre_tasks, *play.post_tasks))
+        return [action for action in actions if action.claim.address not in sections]
+
+    def notes(self) -> Iterator[str]:
+        """Yield the lines of the preview about the batches, and about the tasks that run around them or are skipped."""
+        yield from batch_notes(self.batches, "undo")
+        rolling = dict.fromkeys(batch.rollout.play for batch in self.batches if batch.rollout.is_rolling)
+        if self._drains and not rolling:
+            yield f"No rolling play has anything to undo, so {PRE_POST_OPTION} runs no task."
+        for address in rolling:
+            play, name = self._plays.get(address), Address(address).steps[-1]
+            if self._drains and play:
+                yield from _section_lines(name, *self._handlers.runs.preparation.sections[address])
+            elif not self._drains and (play is None or play.pre_tasks or play.post_tasks):
+                yield (
+                    f"Warning: the rolling play '{name}' is undone without its pre_tasks and post_tasks, "
+                    f"such as a drain or a health check. To run them around each batch, add {PRE_POST_OPTION}."
+                )
+        if self._maybe_drained and not self._drains:
+            hosts = join_names([task.host for task in self._maybe_drained])
+            command = f"pyplay undo {self._run.name} {PRE_POST_OPTION}"
+            yield f"The rolling play did not finish on {hosts}, which may still be drained. To finish it: {command}"
+
+    def carry_out(self, find_playbooks: FindPlaybooks) -> None:
+        """Go through the batches, within `Remover.as_run`. Raises AuthorError."""
+
+        def around(batch: RemovalBatch) -> set[str]:
+            earlier: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
+            for task in batch.tasks.intersection(self._pending):
+                earlier[task.host] |= self._pending[task]
+            if batch.rollout.play in self.drained:
+                return self._while_drained(batch, earlier)
+            return self._handlers.around(batch, earlier)
+
+        self._remover.omit_unreachable(self._removals, (task.host for task in self._tasks))
+        self._handlers.carry_out(self.batches, around, find_playbooks)
+        self._handlers.report_pending()
+
+    def repeat_restarts(self, shown: Sequence[Removal]) -> list[Removal]:
+        """In the undo of a lockout, repeat the tasks that have restarted a service, where the login still fails.
+
+        Return `shown` without those tasks.
+        """
+        guard, runs = self._remover.guard, self._handlers.runs
+        if not (guard and guard.undoing and guard.restarts):
+            return list(shown)
+        refusing = guard.refusing(set(guard.restarts.values()))
+        repetition = _Repetition(
+            self._remover, {task for task, machine in guard.restarts.items() if machine in refusing}
+        )
+        if refusing:
+            runs.workers().run(runs.plays, repetition.only)
+        return [each for each in shown if not (each.is_action and _task_of(each) in repetition.done)]
+
+    def _while_drained(self, batch: RemovalBatch, earlier: ByHost) -> set[str]:
+        """Roll `batch` back between its `pre_tasks` and `post_tasks`, and return the hosts that have failed."""
+        remover, runs, play = self._remover, self._handlers.runs, self._plays[batch.rollout.play]
+        impossible = [removal for removal in batch.removals if removal.disposition is Disposition.FAIL]
+        failed = {removal.claim.host for removal in impossible}  # such a host stays in service, as it is
+        hosts = [host for host in batch.hosts if host not in failed]
+        unfinished = self._unfinished.setdefault(play.address, set())
+        unfinished.update(hosts)
+        self._save_unfinished()
+        failed |= runs.run_section(play, hosts, is_pre=True)
+
+        due = [removal for removal in batch.removals if removal.claim.host not in failed]
+        late = _managed_by_post_tasks(due, play)
+        late_keys = {removal.key for removal in late}
+        first = [*impossible, *(removal for removal in due if removal.key not in late_keys)]
+        earlier = {host: handlers for host, handlers in earlier.items() if host not in failed}
+        failed |= self._handlers.around(replace(batch, removals=first), earlier) | remover.hosts_that_missed(first)
+
+        failed |= runs.run_section(play, [host for host in hosts if host not in failed], is_pre=False)
+        unfinished.difference_update(set(hosts) - failed)
+        self._save_unfinished()
+        if drained := [host for host in hosts if host in failed]:
+            remover.print_line(f"The play did not finish on {join_names(drained)}, which may still be drained.")
+        if failed:
+            remover.code = max(remover.code, FAILED)
+        remover.carry_out([removal for removal in late if removal.claim.host not in failed])
+        return failed
+
+    def _save_unfinished(self) -> None:
+        unfinished = {play: sorted(hosts) for play, hosts in self._unfinished.items() if hosts}
+        amend(self._remover.ledger, self._run.name, unfinished=unfinished or None)
+
+
+def _task_of(removal: Removal) -> tuple[str, str]:
+    return removal.claim.host, stable_address(removal.claim.address)
+
+
+class _Repetition(Observer):
+    """The run that repeats the tasks that are `due`, by host and address. They still see the variables of the apply."""
+
+    def __init__(self, remover: Remover, due: Collection[tuple[str, str]]) -> None:
+        self._remover, self._due = remover, due
+        self.done: set[tuple[str, str]] = set()
+
+    def only(self, context: RunContext) -> RunContext:
+        options = replace(context.options, limit=HostNames(",".join(sorted({host for host, _ in self._due}))))
+        return replace(context, options=options, observer=self, targeted=self._leads_to_restart)
+
+    def _leads_to_restart(self, task: Task) -> bool:
+        own = stable_address(task.address)
+        return any(Address(address).is_at_or_inside(own) for _, address in self._due)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        del iterator
+        key = result.host, stable_address(task.address)
+        if key in self._due and result.changed and not result.failed:
+            self.done.add(key)
+            self._remover.print_line(f"Repeated the task '{task.titled(result.name or task.action)}' on {result.host}.")
+
+
+def _section_lines(name: str, pre: Sequence[TaskNeeds], post: Sequence[TaskNeeds]) -> Iterator[str]:
+    if not (pre or post):
+        yield f"The rolling play '{name}' has no pre_tasks or post_tasks."
+        return
+    yield f"Each batch of the play '{name}' also runs these tasks:"
+    for tasks, when in ((pre, "before the undo"), (post, "after the handlers")):
+        yield from (f"    {'  ' * task.depth}! {task.label}  [{when}]" for task in tasks)
+
+
+def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Removal]:
+    """Return the `removals` that follow the `post_tasks`, since those would overwrite them, and what waits for these.
+
+    An example is a flag file that takes its host out of service. One that notifies a handler must not wait.
+    """
+    section = Section(play.post_tasks)
+
+    def is_late(removal: Removal) -> bool:
+        return not removal.notifications.handlers and any(claim.address in section for claim in removal.entry.claims)
+
+    late: list[Removal] = []
+    for group in by_machine(removal for removal in removals if removal.changes).values():
+        graph = Graph(group)
+        for removal in filter(is_late, group):
+            graph.hold_up(removal)
+        late += (
+            removal
+            for removal in group
+            if is_late(removal) or (graph.waits_for(removal) and not removal.notifications.handlers)
+        )
+    return late

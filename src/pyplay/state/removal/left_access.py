@@ -1,0 +1,233 @@
+"""Find the orphans that still grant access after a prune. The apply names them last, and exits with 2.
+
+It does not matter what keeps such an orphan, or whether an earlier prune has left it. Its forced removal is tried in
+check mode, so that nothing is reported which is already gone, and no command is suggested which the host would refuse.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections import defaultdict
+from contextlib import closing
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.drift import groups_of
+from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.resources.kinds import KINDS
+from pyplay.ledger.resources.model import Change
+from pyplay.ledger.selection import Entries
+from pyplay.report.shown import join_names, one_line
+from pyplay.state.plan.model.basis import planned_hosts
+from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
+from pyplay.state.plan.model.reports import key_of
+from pyplay.state.recording.controller.opening import open_ledger
+from pyplay.state.removal.common.access import grants_access
+from pyplay.state.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.state.removal.common.dispositions import FORCE, describe, forced, own_disposition
+from pyplay.state.removal.common.needs import needs_of
+from pyplay.state.removal.common.selection import existing_command, removal_command
+from pyplay.state.removal.execute.probing import probe
+from pyplay.state.removal.execute.reading import read_states
+from pyplay.state.removal.execute.remover import FAILED, Remover
+from pyplay.state.removal.orphans.evidence import Reason
+from pyplay.state.removal.orphans.memberships import membership_key
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.steps import Basis, Plan
+    from pyplay.state.removal.orphans.trace import Trace
+
+_MAX_NAMED = 20
+_OUTSIDE_OF_PLAN = (Reason.UNDECIDED, Reason.LIMITED, Reason.NOT_REACHED, Reason.RUN_ONCE)
+"""The doubts which say that the plan has not looked at a task, and not that the task has omitted its resource."""
+
+
+def report_left_access(project: Project, console: Console, orphans: Orphans) -> int:
+    """Print the access that a successful apply has left, and return the exit code. Raises AuthorError."""
+    if not orphans.access_trials:
+        return 0
+    with closing(open_ledger(project)) as ledger:  # a task may have removed it after all, as `ufw reset` does
+        if all(trial.gone for trial in probe(Remover(project, console, ledger), orphans.access_trials)):
+            return 0
+    for line in (*orphans.left_access, *orphans.access_advice):
+        console.write_note(one_line(project.secrets.mask(line)) + "\n")
+    return FAILED
+
+
+def with_left_access(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> Orphans:
+    """Return the probed orphans of `plan` with the lines about the access that they leave. Raises AuthorError."""
+    return _AccessSearch(remover, plan, basis, trace).orphans()
+
+
+def _name_of(trial: Removal) -> str:
+    name = describe(trial.entry)
+    return f"the membership of {name} in {join_names(trial.revoked, _MAX_NAMED)}" if trial.revoked else name
+
+
+class _AccessSearch:
+    """Compares the ledger with what `plan` declares and removes."""
+
+    def __init__(self, remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> None:
+        self._remover, self._plan, self._basis, self._trace = remover, plan, basis, trace
+        self._removals = {removal.key: removal for removal in plan.orphans.removals}
+        self._declared = {
+            key_of(name, step, resource): resource.after
+            for name, host in planned_hosts(plan)
+            for step in host.steps
+            for resource in step.resources
+            if resource.change is not Change.READ
+        }
+        self._dependents: dict[Key, list[LedgerEntry]] = {}  # what a server has to drop first, for each candidate
+
+    def orphans(self) -> Orphans:
+        """Return the plan's orphans, with `left_access` and `access_advice`."""
+        probed = probe(self._remover, self._not_declared_elsewhere())
+        trials = [each.with_probe(diff=None) for each in probed if not each.gone]
+        trials = sorted((*trials, *self._memberships()), key=lambda each: each.key)
+        scopes: defaultdict[str, list[str]] = defaultdict(list)  # by the names of their resources
+        for scope, group in by_scope(trials).items():
+            scopes[join_names([_name_of(each) for each in group], _MAX_NAMED)].append(scope)
+        lines = [
+            f"Orphans that still grant access on {join_names(group)} (exit code {FAILED}): {names}."
+            for names, group in scopes.items()
+        ]
+        # A restored account must stay in the ledger, for the suggested commands and for the next prune.
+        keys = {trial.key for trial in trials}
+        removals = (
+            replace(each, remains=True) if each.key in keys and each.changes else each
+            for each in self._plan.orphans.removals
+        )
+        advice = tuple(dict.fromkeys(self._advice(trials))) if trials else ()
+        orphans = replace(self._plan.orphans, removals=tuple(removals))
+        return replace(orphans, access_trials=tuple(trials), left_access=tuple(lines), access_advice=advice)
+
+    def _memberships(self) -> Iterator[Removal]:
+        """Yield the revocations that the plan omits, each with only those groups that its user still has."""
+        omitted = self._plan.orphans.access_trials
+        states = read_states(self._remover, {each.key: each.claim for each in omitted})
+        for each in omitted:
+            current = groups_of(states[each.key] or {}) if each.key in states else each.revoked
+            if groups := tuple(group for group in each.revoked if group in current):
+                yield replace(each, revoked=groups)
+
+    def _not_declared_elsewhere(self) -> list[Removal]:
+        """Return the forced removal of each candidate, unless another name of its machine or a replica declares it."""
+        remover, project = self._remover, self._remover.project
+        trials = {entry.key: self._forced(entry) for entry in self._candidates()}
+        if not trials:
+            return []
+        spared = remover.spare_shared(list((self._removals | trials).values()), self._plan, self._basis.machines)
+        plays = list(project.loader.plays.values())
+        spared = remover.spare_replicated(spared, lambda: Schedule(playbook_rollouts(project, plays)), self._plan)
+        return [each for each in spared if each.key in trials and each.disposition is trials[each.key].disposition]
+
+    def _candidates(self) -> Iterator[LedgerEntry]:
+        remover = self._remover
+        hosts = remover.project.inventory.hosts
+        scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.void)
+        covered = sorted(scope for scope in scopes if scope not in hosts or remover.covers_host(scope))
+        for scope, view in each_scope(remover.ledger, covered, Entries.WITHOUT_MEMBERS):
+            entries = view.entries_without_members(scope)
+            for entry in entries.values():
+                if self._is_staying_orphan(entry) and grants_access(remover.ledger, entry):
+                    self._dependents[entry.key] = self._dependents_of(entry, entries)
+                    yield entry
+
+    def _is_staying_orphan(self, entry: LedgerEntry) -> bool:
+        """Whether no task declares the resource, and it is still there after the prune."""
+        if entry.key in self._declared:
+            return False
+        removal = self._removals.get(entry.key)
+        if removal is None:  # an earlier prune may have left it, or have kept it for another resource
+            stays = bool(entry.ended) or all(claim.along for claim in entry.claims)
+        elif removal.disposition is Disposition.KEEP:
+            stays = not (removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN) or self._is_made_once(removal.claim))
+        elif removal.disposition is Disposition.RESTORE:  # the former text of /etc/sudoers is the system's own
+            stays = not removal.revoked and removal.key.id.file != "/etc/sudoers"
+        else:
+            stays = removal.remains
+        claims = (claim for claim in entry.last_claims if claim.present)
+        is_own = stays and all(claim.stack == self._basis.stack and self._remover.covers(claim) for claim in claims)
+        return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
+
+    def _is_made_once(self, claim: Claim) -> bool:
+        """Whether the task of `claim` is skipped by the host's answers alone, as with `when: not rule.stat.exists`."""
+        evaluation = self._trace.by_host.get(claim.host, {}).get(claim.address)
+        if not (evaluation and evaluation.is_skipped and claim.item in (evaluation.skipped_items or ("",))):
+            return False
+        answers = {"ansible_facts", *self._trace.facts, *(each.task.register for each in self._trace.evaluations)}
+        names = {read.name.removeprefix("ansible_facts.") for read in evaluation.reads.guards}
+        return bool(names) and names <= answers
+
+    def _goes_with_its_user(self, entry: LedgerEntry) -> bool:
+        """Whether the resource is a key of a user whom a task or the prune removes."""
+        if entry.key.kind != "authorized_key":
+            return False
+        users = [Key(entry.key.scope, *need) for need in entry.needs if need.kind == "user"]
+        return bool(users) and all(map(self._is_removed, users))
+
+    def _is_removed(self, key: Key) -> bool:
+        removal = self._removals.get(key)
+        is_pruned = removal is not None and (removal.gone or removal.disposition is Disposition.REMOVE)
+        return is_pruned or self._declared.get(key, {}) is None
+
+    def _has_declared_synonym(self, entry: LedgerEntry) -> bool:
+        """Whether a task declares the same resource under another spelling, as a firewall rule has several."""
+        synonyms = (Key(entry.key.scope, *need) for need in entry.needs if need.kind == entry.key.kind == "ufw_rule")
+        return any(self._declared.get(key) is not None for key in synonyms)
+
+    def _dependents_of(self, entry: LedgerEntry, entries: Mapping[Key, LedgerEntry]) -> list[LedgerEntry]:
+        """Return the databases, grants and the like that stay, and that keep a server from dropping the resource."""
+        others = (each for each in entries.values() if each.key.kind not in (*KINDS, entry.key.kind))
+        existing = (each for each in others if each.attributes is not None and not self._is_removed(each.key))
+        return [each for each in existing if entry.key.id in needs_of(each.key.id, each.needs)]
+
+    def _forced(self, entry: LedgerEntry) -> Removal:
+        """Return what `destroy --force --only` would do. No file of a package is suggested, so the host checks that."""
+        entry = replace(entry, claims=entry.last_claims, ended=())
+        removal = forced(own_disposition(entry, entry.claims, self._remover.rule, with_data=False))
+        return replace(removal, existing=entry.key.kind == "path" and entry.ownership is not Ownership.OWNED)
+
+    def _declared_dependent(self, trial: Removal) -> str:
+        """Return the name of a declared resource that needs the resource of `trial`, or ""."""
+        tie = self._removals.get(trial.key, trial).new_claim or trial.claim
+        keys = [Key(trial.key.scope, *each) for each in tie.along] + [each.key for each in self._dependents[trial.key]]
+        declared = [key for key in keys if key in self._declared]
+        if not declared:
+            return ""
+        entry = self._remover.ledger.entries(trial.key.scope).get(declared[0])
+        return describe(entry) if entry else "a new resource"
+
+    def _advice(self, trials: Sequence[Removal]) -> Iterator[str]:
+        """Yield the commands that remove and forget the resources of the probed `trials`, and what they cannot do."""
+        request = self._remover.project.request
+        removable: defaultdict[bool, list[LedgerEntry]] = defaultdict(list)  # by whether they need `--with-data`
+        for trial in (each for each in trials if not each.revoked):
+            name, dependents = describe(trial.entry), self._dependents[trial.key]
+            needing = self._declared_dependent(trial)
+            if needing:
+                yield f"Before you remove {name}, change the task of {needing}, which needs it."
+            if needing and trial.key.kind != "user":  # `--force` removes an account all the same
+                continue
+            if trial.disposition is not Disposition.REMOVE:
+                reason = trial.reason if trial.force else f"{trial.claim.module} does not support removal"
+                yield f"pyplay cannot remove {name}: {reason}. Remove it manually or with a task."
+            else:
+                with_data = [each for each in dependents if self._remover.rule(each, each.last_claims[0]).data]
+                removable[bool(with_data)] += (*dependents, trial.entry)
+                if with_data:
+                    yield f"Removing {name} also deletes {join_names(list(map(describe, with_data)))}, which needs it."
+        for needs_data_option, entries in removable.items():
+            yield f"To remove: {removal_command(replace(request, with_data=needs_data_option), entries)} {FORCE}"
+        if memberships := [membership_key(each.entry, group).pattern for each in trials for group in each.revoked]:
+            options = shlex.join(word for key in memberships for word in ("--prune-existing", key))
+            command = existing_command(request, "apply", request.max_prune, memberships)
+            yield f"To remove: {command or f'repeat this command with {options}'}"
+        keys = shlex.join(trial.entry.shown.pattern for trial in trials)
+        yield f"To stop tracking: {self._plan.orphans.forget_command} {keys}"

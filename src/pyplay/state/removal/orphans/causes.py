@@ -1,0 +1,199 @@
+"""Name the edit that has made each orphan, so that a plan can sum up its removals: "role db is gone from the play".
+
+A cause only explains. `evidence.judge` has already decided that the claim has ended.
+
+The ledger has the sources of variables, but not their values. So a variable is named only if nothing else can be the
+reason, and otherwise the task is. Task names are not rendered, since that would show values.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.source import read_log
+from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.syntax import is_template
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.removal.orphans.doubts import CONSTANTS
+from pyplay.state.removal.orphans.evidence import Reason
+from pyplay.state.removal.orphans.experiment import NO_KEY
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.base.source.read_log import Read
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.resources.model import ResourceId
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.state.recording.controller.read_records import ReadRecord
+    from pyplay.state.removal.orphans.coverage import PlanCoverage
+    from pyplay.state.removal.orphans.in_scope import ScopeClaims
+    from pyplay.state.removal.orphans.trace import Evaluation
+
+_NOT_NEEDED = "no longer needed by any resource"
+
+
+class _PlayContents(NamedTuple):
+    """The names of a play's `roles`, the `labels` of its named tasks, and the `_address_in_role` of its tasks."""
+
+    roles: set[str]
+    labels: set[str]
+    role_tasks: set[str]
+
+
+class Causes:
+    """Finds the causes of the removals of one plan."""
+
+    def __init__(self, project: Project, coverage: PlanCoverage) -> None:
+        self._project = project
+        self._coverage = coverage
+        self._plays: dict[str, _PlayContents] = {}  # by the start of their tasks' addresses
+
+    def added_to(self, removals: Sequence[Removal], scope: ScopeClaims) -> list[Removal]:
+        """Return the `removals` of one scope with their causes. What came along with a resource shares its cause."""
+        removals = [self._with_corrected_evidence(removal, scope) for removal in removals]
+        causes: dict[ResourceId, str] = {}
+        came_along: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)  # by the resource that they came with
+        for removal in removals:
+            own_claim = next((claim for claim in removal.claims if not claim.along), None)
+            if own_claim:
+                causes[removal.key.id] = self._of_claim(removal.entry, own_claim, scope)
+            for claim in removal.claims:
+                for source in claim.along:
+                    came_along[source].append(removal.key.id)
+        waiting = list(causes)
+        while waiting:
+            source = waiting.pop()
+            new = [resource for resource in came_along[source] if resource not in causes]
+            causes |= dict.fromkeys(new, causes[source])
+            waiting += new
+        return [removal.with_advice(cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
+
+    def _with_corrected_evidence(self, removal: Removal, scope: ScopeClaims) -> Removal:
+        """Return `removal` so that it does not call a task gone which only has a new address."""
+        if removal.advice.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
+            return removal.with_advice(evidence=str(Reason.NOT_ASKED_FOR))
+        return removal
+
+    def _of_claim(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:
+        ruling = scope.ruling(entry, claim)  # there is none for a user who only leaves groups
+        reason = ruling.reason if ruling else ""
+        if not reason:
+            return _not_asked_for(claim)
+        if reason is Reason.HOST_HAS_LEFT:
+            return "the host is no longer in the play"
+        # The task is still there, but no longer asks for the resource.
+        if reason is not Reason.TASK_IS_GONE:
+            return self._of_variable(entry, claim) or _not_asked_for(claim)
+        if self._has_new_address(claim, scope):
+            return _not_asked_for(claim)
+        role = self._lost_role(claim)
+        if role and not claim.secret:  # its address may hold the secret
+            return f"role {role} was removed from the play"
+        return f"{_task_of(claim)} is no longer in the project"
+
+    def _has_new_address(self, claim: Claim, scope: ScopeClaims) -> bool:
+        """Whether the task of `claim` still exists, although none has its address.
+
+        An address changes with the name of the task or its play, and with the arguments of its role or include.
+        """
+        if scope.is_taken_over(claim):
+            return True
+        play = self._play_of(claim)
+        is_named_alike = claim.name in play.labels and not self._lost_role(claim)
+        return is_named_alike or Address(claim.address).within_roles in play.role_tasks
+
+    def whole_role(self, removal: Removal) -> str:
+        """Return the role of `removal` if its host has lost all of that role, and otherwise ""."""
+        if removal.advice.evidence == Reason.HOST_HAS_LEFT:
+            return next(iter(Address(removal.claim.address).roles), "")
+        return self._lost_role(removal.claim)
+
+    def _lost_role(self, claim: Claim) -> str:
+        """Return the outermost role around the task of `claim` that its play no longer has, or ""."""
+        roles = self._play_of(claim).roles
+        return next((role for role in Address(claim.address).roles if role not in roles), "")
+
+    def _play_of(self, claim: Claim) -> _PlayContents:
+        prefixes = (Address(play.address).prefix for play in self._project.loader.plays.values())
+        prefix = next(filter(claim.address.startswith, prefixes), "")  # a play that was renamed may be any
+        if prefix not in self._plays:
+            loaded = self._coverage.loaded
+            tasks = [task for task in loaded.tasks if task.address.startswith(prefix)]
+            roles = _roles_in(task.address for task in tasks)
+            roles |= {str(task.args.get("name")) for task in tasks if task.kind is TaskKind.INCLUDE_ROLE}
+            roles |= {role.name for role in loaded.roles} - _roles_in(loaded.addresses)  # those without tasks
+            labels = {task.label for task in tasks if task.name}
+            role_tasks = {Address(task.address).within_roles for task in tasks} - {""}
+            self._plays[prefix] = _PlayContents(roles, labels, role_tasks)
+        return self._plays[prefix]
+
+    def _of_variable(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return the cause if the task is as it was, and one variable alone has left the resource out. Else ""."""
+        coverage = self._coverage
+        record = coverage.records.of(entry, claim)
+        evaluation = coverage.deciding_evaluation(claim)
+        if record is None or evaluation is None or not coverage.existed(evaluation.task.address, record):
+            return ""
+        read = _only_variable(evaluation)
+        if read is None:
+            return ""
+        task = evaluation.task
+        if task.loop is None:
+            lists_packages = entry.key.kind == "package" and is_template(task.args.get("name"))
+            is_decisive = evaluation.is_skipped or lists_packages
+        elif isinstance(task.loop, str):
+            # The resource may only have a new name, so its loop item must be gone, too.
+            steps = coverage.steps_by_address(claim.host).get(claim.address, ())
+            if claim.item in NO_KEY:
+                has_lost_item = all(step.verdict is Verdict.NONE for step in steps)
+            else:
+                has_lost_item = all(step.key != claim.item for step in steps)
+            is_decisive = evaluation.is_skipped or has_lost_item
+        else:  # the list is written in the task, and a read record does not show edits of that
+            is_decisive = False
+        return _change_of(coverage.portable(read), record) if is_decisive else ""
+
+
+def _not_asked_for(claim: Claim) -> str:
+    return f"no longer declared by {_task_of(claim)}"
+
+
+def _task_of(claim: Claim) -> str:
+    name = claim.title if claim.secret else claim.name
+    return f"the task '{name}'" if name else "its task"
+
+
+def _roles_in(addresses: Iterable[str]) -> set[str]:
+    return {role for address in addresses for role in Address(address).roles}
+
+
+def _only_variable(evaluation: Evaluation) -> Read | None:
+    """Return the read of the user's variable that has decided which resources a task has, if nothing else has."""
+    # A group's variable is noted twice, with its group and with its file.
+    reads = (read for read in evaluation.reads.deciding if not read.source.startswith(read_log.OF_GROUP))
+    match [read for read in reads if read.name not in CONSTANTS]:
+        case [read] if read.kind == read_log.VARIABLE and read.source not in (read_log.FACT, read_log.MAGIC):
+            is_parameter = any(read.name in parameters for parameters in evaluation.task.include_params)
+            return None if is_parameter else read
+        case _:
+            return None
+
+
+def _change_of(now: Read, record: ReadRecord) -> str:
+    """Say what has become of the variable that was read as `now` since the run of `record`, or return ""."""
+    if not any(read.source and (read.kind, read.name) == (now.kind, now.name) for read in record.reads):
+        return ""
+    if not now.source:
+        return f"the variable `{now.name}` is no longer defined"
+    source = now.source.replace(read_log.EXTRA_VARS, "-e ").strip()
+    if source.startswith("("):  # a source that is recorded without its file, such as `vars_files`
+        return f"no longer declared by the variable `{now.name}`"
+    if now not in record.reads:
+        return f"the variable `{now.name}` now comes from {source}"
+    if source == "-e":
+        return f"no longer declared by the extra variable `{now.name}`"
+    return f"no longer declared by `{now.name}` in {source}"

@@ -1,0 +1,254 @@
+"""Find out what has become of the task that once asked for a resource, when the plan no longer does.
+
+A claim says that the task "Sites" wrote `blog.conf` on web1. Is that task still in the project? Is web1 still in its
+play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout asked for the file
+since? `evidence.judge` decides from the answers whether the file may go.
+
+One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
+"""
+
+from __future__ import annotations
+
+from functools import cached_property, partial
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
+from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import HostPlan, Plan, Step
+from pyplay.state.recording.controller.last_declared import LastWanted
+from pyplay.state.recording.controller.read_records import ReadRecord, ReadRecords, task_digest
+from pyplay.state.removal.orphans.evidence import Evidence, Reason
+from pyplay.state.removal.orphans.missing_inputs import InputComparison, MissingInputs
+from pyplay.state.removal.orphans.trace import entered_by
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.base.source.read_log import Read
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.state.recording.git import Git
+    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks
+    from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
+    from pyplay.state.removal.orphans.trace import Evaluation, Trace
+    from pyplay.state.removal.orphans.uncertain_tasks import TasksWithDoubts
+
+
+class PlanCoverage:
+    """What a complete `plan` of `stack` has evaluated, according to `trace`."""
+
+    def __init__(self, remover: Remover, plan: Plan, stack: str, trace: Trace, git: Git) -> None:
+        self.plan = plan
+        self.stack = stack
+        self.covers = remover.covers
+        self.records = ReadRecords(remover.ledger)
+        self._remover = remover
+        self._trace = trace
+        self._git = git
+        # The rest are caches.
+        self._missing_inputs: dict[tuple[ReadRecord | None, str], MissingInputs] = {}
+        self._tasks_with_doubts: dict[MissingInputs, TasksWithDoubts] = {}
+        self._remaining_doubts: dict[tuple[MissingInputs, frozenset[Evaluation]], RemainingDoubts] = {}
+        self._digests: dict[str, str] = {}  # of the tasks, by address
+        self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
+        self._existing: dict[str, dict[ResourceId, list[tuple[str, Resource]]]] = {}  # by host
+        self._reached: dict[str, tuple[set[str], set[str]]] = {}  # by host
+
+    def arguments_of(self, claim: Claim) -> ModuleOptions:
+        """Return the arguments of the call that has made `claim`, or none if they cannot be decrypted."""
+        return self._remover.ledger.arguments(claim.arguments) or {}
+
+    @cached_property
+    def loaded(self) -> LoadedTasks:
+        """The tasks that the plan has loaded."""
+        from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks  # noqa: PLC0415  # only if there may be orphans
+
+        return LoadedTasks(self._remover.project)
+
+    @cached_property
+    def replacing(self) -> set[str]:
+        """The addresses of the tasks that replace their resources.
+
+        The old resource is removed even if another task uses it, because that task runs before the removal.
+        """
+        return {stable_address(task.address) for task in self.loaded.tasks if asks_for_replacement(task)}
+
+    @cached_property
+    def _comparison(self) -> InputComparison:
+        return InputComparison(self._remover.project, self._remover.ledger, self._trace, self._git)
+
+    def tasks_with_doubts(self, record: ReadRecord | None = None, sources: str = "") -> TasksWithDoubts:
+        """Return the tasks with a doubt: those that may want more than the plan shows.
+
+        That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
+        `sources` is the digest of its inventory sources.
+        """
+        from pyplay.state.removal.orphans.uncertain_tasks import TasksWithDoubts  # noqa: PLC0415  # only if there may be orphans
+
+        missing_inputs = self._missing(record, sources)
+        if missing_inputs not in self._tasks_with_doubts:
+            self._tasks_with_doubts[missing_inputs] = self._created(TasksWithDoubts, missing_inputs)
+        return self._tasks_with_doubts[missing_inputs]
+
+    def remaining_doubts(
+        self, record: ReadRecord | None, sources: str, new_omissions: frozenset[Evaluation]
+    ) -> RemainingDoubts:
+        """Like `tasks_with_doubts`, with only the doubts that no experiment settles."""
+        from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts  # noqa: PLC0415  # only if there is a doubt
+
+        key = self._missing(record, sources), new_omissions
+        if key not in self._remaining_doubts:
+            self._remaining_doubts[key] = self._created(partial(RemainingDoubts, new_omissions=new_omissions), key[0])
+        return self._remaining_doubts[key]
+
+    def _missing(self, record: ReadRecord | None, sources: str) -> MissingInputs:
+        if (record, sources) not in self._missing_inputs:
+            self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
+        return self._missing_inputs[record, sources]
+
+    def _created[T](self, create: Callable[..., T], missing: MissingInputs) -> T:
+        limit = Reason.LIMITED if self._remover.is_limited else ""
+        return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
+
+    def existed(self, address: str, record: ReadRecord) -> bool:
+        """Whether the run of `record` had the task that is now at `address`."""
+        if address not in self._digests:  # `TasksWithDoubts` may have loaded more
+            tasks = (task for task in self._remover.project.loader.tasks.values() if task.address not in self._digests)
+            self._digests |= {task.address: task_digest(task) for task in tasks}
+        return self._digests.setdefault(address, "") in record.tasks
+
+    @cached_property
+    def _last_wanted(self) -> LastWanted:
+        return LastWanted(self._remover.ledger, self.stack)
+
+    def newer_checkout(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return a doubt if a git checkout that is ahead of this one has asked for the resource, and otherwise "".
+
+        A colleague may have added its task in a commit that this checkout lacks. The task then only looks deleted.
+        """
+        record = self.records.of(entry, claim)
+        wanted = self._last_wanted.of(claim.host, claim.order)
+        runs = [(record.run, record.checkout)] if record else []
+        runs.append((wanted.name, wanted.checkout))
+        for run, checkout in runs:
+            if lacking := self._git.lacks(checkout):
+                return f"the resource was declared in run {run} with {lacking}, which this checkout does not have"
+        return ""
+
+    @cached_property
+    def _empty_role(self) -> str:
+        """A doubt if a role looks like a git submodule that is not checked out. This needs no read record."""
+        empty = (role for role in self.loaded.roles if not any(Path(role.path).glob("[!.]*")))
+        return next((f"the directory of the role {role.name} is empty" for role in empty), "")
+
+    def steps_by_address(self, host: str) -> dict[str, list[Step]]:
+        """Return the steps of `host`, by the address of their task."""
+        if host not in self._steps:
+            self._steps[host] = {}
+            for step in self.plan.hosts.get(host, HostPlan()).steps:
+                self._steps[host].setdefault(step.address, []).append(step)
+        return self._steps[host]
+
+    def reached(self, host: str) -> tuple[set[str], set[str]]:
+        """Return the stable addresses of the tasks that `host` has evaluated, and all addresses that it has entered."""
+        if host not in self._reached:
+            addresses = self._trace.by_host.get(host, {})
+            self._reached[host] = set(map(stable_address, addresses)), entered_by(addresses)
+        return self._reached[host]
+
+    @cached_property
+    def _evaluated_once(self) -> set[str]:
+        """The stable addresses of the `run_once` tasks that some host has evaluated on behalf of all."""
+        tasks = (evaluation.task for evaluation in self._trace.evaluations)
+        return {stable_address(task.address) for task in tasks if task.run_once}
+
+    def is_in_renamed_play(self, claim: Claim) -> bool:
+        """Whether the play of `claim` is gone, but another play of its playbook has the task.
+
+        A play without a name is known by its `hosts`. Editing those gives all its tasks new addresses.
+        """
+        plays = [play.address for play in self._remover.project.loader.plays.values()]
+        if any(Address(claim.address).is_inside(play) for play in plays):
+            return False
+        for play in plays:
+            playbook = Address(play).parent.prefix
+            if claim.address.startswith(playbook):
+                _old_play, within_play = Address(claim.address.removeprefix(playbook)).split_first()
+                address = Address(play).prefix + within_play
+                if stable_address(address) in self.loaded.addresses or self.loaded.include_of(address):
+                    return True
+        return False
+
+    def other_address(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return a doubt if the plan may manage the resource of `entry` under another URL of its server, or "".
+
+        `http://s3:9000` and `http://s3.example.org:9000/` are two scopes, and nobody can tell from their spelling
+        whether they are one server. Their buckets are known to differ only if pyplay had to create the second one.
+        """
+        is_at_endpoint = entry.key.scope != claim.machine
+        for scope, resource in self._found_existing(claim.host).get(entry.key.id, ()):
+            if scope != entry.key.scope and (is_at_endpoint or resource.endpoint):
+                key = Key(scope, *resource.id)
+                other = self._remover.ledger.find([key]).get(key)
+                if other is None or other.ownership is not Ownership.OWNED:
+                    return f"a task found a resource with the same name on {scope}, which may be the same server"
+        return ""
+
+    def _found_existing(self, host: str) -> dict[ResourceId, list[tuple[str, Resource]]]:
+        """Return the resources that the steps of `host` want and need not create, each with its scope."""
+        if host not in self._existing:
+            existing = self._existing[host] = {}
+            for step in self.plan.hosts.get(host, HostPlan()).steps:
+                for resource in step.managed:
+                    if resource.after is not None and resource.change is not Change.CREATE:
+                        existing.setdefault(resource.id, []).append((key_of(host, step, resource).scope, resource))
+        return self._existing[host]
+
+    def _deciding_address(self, claim: Claim) -> str:
+        """Return the stable address of the task of `claim`, or of the include that has kept the host from it.
+
+        The tasks of a skipped include are not loaded, but nobody has deleted them. So the include is judged instead.
+        """
+        evaluated, entered = self.reached(claim.host)
+        include = self.loaded.include_of(claim.address)
+        if include is None or include.content in entered:
+            return stable_address(claim.address)
+        address = include.address
+        while address not in evaluated and (outer := self.loaded.include_of(address)):
+            address = outer.address
+        return address
+
+    def deciding_evaluation(self, claim: Claim) -> Evaluation | None:
+        """Return how the host has evaluated the task of `claim`, or the include that has kept it from that task."""
+        evaluations = self._trace.by_host.get(claim.host, {})
+        return evaluations.get(claim.address) or evaluations.get(self._deciding_address(claim))
+
+    def portable(self, read: Read) -> Read:
+        """Return a `read` of the plan as a read record would have it, with paths relative to the project."""
+        return self._comparison.portable(read)
+
+    def evidence(self, entry: LedgerEntry, claim: Claim, doubt: str) -> Evidence:
+        """Return what the plan knows about the task of `claim`. `doubt` is one that the caller has found, or ""."""
+        evaluated, _ = self.reached(claim.host)
+        address = self._deciding_address(claim)
+        plays = self.plan.hosts.get(claim.host, HostPlan()).plays
+        record = self.records.of(entry, claim)
+        task_exists = address in self.loaded.addresses
+        is_in_play = any(Address(address).is_inside(play) for play in plays)
+        if not task_exists and not doubt:
+            doubt = self.tasks_with_doubts(record, claim.sources).missing_tasks or self._empty_role
+        elif not (is_in_play or doubt) and (record is None or record.regrouped):  # else the inventory had put it there
+            doubt = self.tasks_with_doubts(record, claim.sources).about_leaving
+        return Evidence(
+            doubt=doubt,
+            task_exists=task_exists,
+            has_record=record is not None,
+            is_in_play=is_in_play,
+            is_evaluated=address in evaluated or address in self._evaluated_once,
+            has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a doubt
+        )

@@ -1,0 +1,183 @@
+"""Settle a doubt by experiment: plan the revision that last declared the resource, on the hosts as they are now.
+
+With `loop: "{{ people | with_shell }}"`, the project's filter may read the host, so a shorter loop proves nothing. But
+if the earlier revision still declares bob's file and the current one does not, the user's edit is the only difference.
+
+A revision is planned only for a claim that has no `remaining_doubts`, and only once. If it is not stored or cannot be
+planned, the doubt stays.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from functools import cached_property
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.model import TaskKind
+from pyplay.ledger.drift import watched_groups
+from pyplay.ledger.model import Key
+from pyplay.state.plan.model.reports import reports_of
+from pyplay.state.plan.model.steps import Expectation, HostPlan, Verdict
+from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.removal.orphans.uncertain_tasks import TaskWithDoubt, doubt_of_step
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Set as AbstractSet
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.plan.model.steps import Plan, Step
+    from pyplay.state.removal.orphans.coverage import PlanCoverage
+    from pyplay.state.removal.orphans.possible_owners import PossibleOwners
+    from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
+    from pyplay.state.removal.orphans.trace import Evaluation, Trace
+
+NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
+
+
+class Declarations(NamedTuple):
+    """What the plan of a revision has found on one host. Items are named by their task's address and loop key.
+
+    Attributes:
+        resources: The resources that it declares. A user comes with the groups that are declared for it.
+        items: The items that it has evaluated.
+        undecided: The loop items that are expected to run, but whose resources are unknown.
+        omissions: The `_omissions` of each task, by its address.
+    """
+
+    resources: dict[Key, set[str]]
+    items: set[str]
+    undecided: set[str]
+    omissions: dict[str, Counter[str]]
+
+
+class Experiment:
+    """Settles the doubts of the plan of `coverage`."""
+
+    def __init__(self, coverage: PlanCoverage, trace: Trace, ledger: Ledger) -> None:
+        self._coverage = coverage
+        self._trace = trace
+        self._ledger = ledger
+        self._results: dict[str, tuple[Mapping[str, Declarations], frozenset[Evaluation]]] = {}  # by revision
+
+    def settles(self, owners: PossibleOwners, entry: LedgerEntry, claim: Claim, groups: AbstractSet[str]) -> bool:
+        """Whether only the earlier revision declares the resource of `claim`, or else these `groups` for its user."""
+        record = self._coverage.records.of(entry, claim)
+        runs = (run for run in self._runs if record and run.name <= record.run and claim.host in run.seen)
+        revision = next((run.revision for run in runs), "")
+        if not revision or self._has_doubt(owners, entry, claim, None, frozenset()):
+            return False
+        by_host, new_omissions = self._planned(revision)
+        earlier = by_host.get(claim.host)
+        if earlier is None:
+            return False
+        steps = self._coverage.steps_by_address(claim.host).get(claim.address, ())
+        has_lost_item = claim.address + claim.item in earlier.undecided and all(s.key != claim.item for s in steps)
+        is_declared = entry.key in earlier.resources and groups <= earlier.resources[entry.key]
+        return (is_declared or has_lost_item) and not self._has_doubt(owners, entry, claim, earlier, new_omissions)
+
+    @cached_property
+    def _runs(self) -> list[RunRecord]:
+        """The applies that have a revision, newest first."""
+        return [run for run in reversed(runs_by_stack(self._ledger).get(self._coverage.stack, ())) if run.revision]
+
+    def _planned(self, revision: str) -> tuple[Mapping[str, Declarations], frozenset[Evaluation]]:
+        """Return what `revision` declares on each host, and the current evaluations that omit more than it does."""
+        if revision not in self._results:
+            by_host: dict[str, Declarations] = {}
+            if plan_revision := self._trace.plan_revision:
+                by_host = plan_revision(revision, self._coverage.plan.hosts, self._summary) or by_host
+            new_omissions = frozenset(
+                evaluation
+                for host, earlier in by_host.items()
+                for address, evaluation in self._trace.by_host.get(host, {}).items()
+                if not _omissions(evaluation) <= earlier.omissions.get(address, Counter())
+            )
+            self._results[revision] = by_host, new_omissions
+        return self._results[revision]
+
+    def _summary(self, plan: Plan, trace: Trace) -> dict[str, Declarations]:
+        """Return the declarations of the `plan` of a revision, by host."""
+        by_host: dict[str, Declarations] = {}
+        for host, host_plan in plan.hosts.items():
+            omissions = {address: _omissions(evaluation) for address, evaluation in trace.by_host[host].items()}
+            found = by_host[host] = Declarations({}, set(omissions), set(), omissions)
+            for step in host_plan.steps:
+                found.items.add(step.address + step.key)
+                for report in reports_of(self._coverage.stack, host, step, self._ledger.codec, with_blobs=False):
+                    found.resources.setdefault(report.key, set()).update(watched_groups(report.claim.watched))
+                for resource in step.outlook.declared:
+                    found.resources.setdefault(Key(step.scope or host, *resource), set())
+                is_unguarded = not step.undecided.condition and step.outlook.expected is not Expectation.SKIPPED
+                if step.verdict is Verdict.UNDECIDED and is_unguarded and step.key not in NO_KEY:
+                    found.undecided.add(step.address + step.key)
+        return by_host
+
+    def _has_doubt(
+        self,
+        owners: PossibleOwners,
+        entry: LedgerEntry,
+        claim: Claim,
+        earlier: Declarations | None,
+        new_omissions: frozenset[Evaluation],
+    ) -> bool:
+        """Whether the current revision may want the resource. Without `earlier`, assume the best of that plan."""
+        coverage = self._coverage
+        remaining = coverage.remaining_doubts(coverage.records.of(entry, claim), claim.sources, new_omissions)
+        steps = coverage.plan.hosts.get(claim.host, HostPlan()).steps
+        if any(entry.key.id in step.outlook.declared for step in steps):
+            return True
+        if evaluation := coverage.deciding_evaluation(claim):
+            is_item_skipped = evaluation in remaining.withheld and claim.item in evaluation.skipped_items
+            findings = (step for step in steps if step.address in remaining.findings[evaluation])
+            if is_item_skipped or any(_looks_at(step, entry.key.identity) for step in findings):
+                return True
+        tasks = (
+            task for task in _tasks(remaining, claim, steps) if not _is_other_item(task.step, entry, claim, earlier)
+        )
+        return owners.is_among(tasks, entry, claim)
+
+
+def _omissions(evaluation: Evaluation) -> Counter[str]:
+    """Return the loop items that `evaluation` has skipped, and whether it has failed or skipped the whole task."""
+    omissions = Counter(evaluation.skipped_items)
+    omissions["failed"] = evaluation.unfinished is Verdict.FAILURE
+    omissions["skipped"] = evaluation.is_skipped and not evaluation.skipped_items
+    omissions["ended"] = evaluation.task.kind is TaskKind.META
+    return omissions
+
+
+def _tasks(remaining: RemainingDoubts, claim: Claim, steps: Iterable[Step]) -> Iterator[TaskWithDoubt]:
+    """Yield the tasks of the host of `claim` that keep their doubt, and those of its `steps` that do."""
+    yield from remaining.from_task_text(claim.host)
+    for step in steps:
+        # Such an item has made a call for something else, as `ufw` does for its log level.
+        is_item = (step.key or step.keywords.is_private_item) and step.action == claim.action
+        is_setting = is_item and step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION)
+        if (doubt := doubt_of_step(step)) and not (is_setting or step.outlook.declared):
+            yield TaskWithDoubt(step, doubt)
+
+
+def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: Declarations | None) -> bool:
+    """Whether `step` is another item of the task of `claim` or of its include, and has not taken its place."""
+    item = step.address + step.key
+    if step.open_ended or (claim.address + claim.item).startswith(item.removesuffix("[]")):
+        return False
+    is_same_task = Address(stable_address(claim.address)).is_at_or_inside(stable_address(step.address))
+    if not is_same_task or earlier is None or item in earlier.items:
+        return is_same_task
+    # The item is new, such as the key of a user who does not exist yet. It is sure to run, so if it should claim the
+    # resource after all, the apply notices that and does not prune it.
+    return entry.key in earlier.resources and step.verdict is Verdict.UNDECIDED and not step.undecided.condition
+
+
+def _looks_at(step: Step, identity: str) -> bool:
+    """Whether `step` may have found that the resource exists, as a `stat` of it or a `find` in its directory does."""
+    words = set(re.findall(r"[^\s'\",:\[\]{}]+", str((step.arguments, step.answer)).replace("\\n", " ")))
+    directory, _, name = identity.rpartition("/")
+    is_listed = not words.isdisjoint((directory, f"{directory}/")) and (step.answer is None or name in words)
+    return not step.managed and (identity in words or is_listed)

@@ -1,0 +1,171 @@
+"""Take back the groups that were appended to a user who is still managed, once no task asks for them.
+
+Say that `user: {name: ann, groups: [docker, sudo], append: true}` loses `sudo`. The module never takes a group away
+under `append`, and ann is no orphan, so neither the task nor an ordinary removal would end that membership.
+
+A group is revoked only if pyplay has added it, and with the same evidence as any other removal of a prune. Any other
+membership that tasks have stopped declaring is access that the prune leaves, until `--prune-existing` has its key.
+
+Each claim on the user lists the groups that its task asked for.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.claims import declared_groups
+from pyplay.ledger.drift import groups_of, watched_groups
+from pyplay.ledger.model import Key, LedgerEntry, Ownership
+from pyplay.state.plan.model.removals import Advice, Disposition, Removal
+from pyplay.state.plan.model.reports import reports_of
+from pyplay.state.removal.common.access import can_log_in, grants_access
+from pyplay.state.removal.orphans.evidence import Reason
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.ledger.model import Claim
+    from pyplay.state.removal.common.existing import ExistingResources
+    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.state.removal.orphans.in_scope import ScopeClaims
+
+
+def membership_key(user: LedgerEntry, group: str) -> Key:
+    """Return the key by which `--prune-existing` names a membership. The ledger has no such entry."""
+    return Key(user.key.scope, "membership", f"{user.shown.identity}:{group}")
+
+
+def with_revocations(
+    remover: Remover,
+    scope: ScopeClaims,
+    entries: Iterable[LedgerEntry],
+    removals: Sequence[Removal],
+    existing: ExistingResources,
+) -> tuple[list[Removal], list[Removal]]:
+    """Return the `removals` of one machine, preceded by one for each user who stays but has to leave groups.
+
+    The second list has the revocations that are not made, although no task declares those memberships any more.
+    """
+    orphans = {removal.key: removal for removal in removals if removal.disposition is not Disposition.RELEASE}
+    revocations: dict[Key, Removal] = {}
+    left: list[Removal] = []
+    for entry in entries:
+        if entry.key.kind != "user" or entry.attributes is None or "groups" in entry.secret:
+            continue
+        orphan, added = orphans.get(entry.key), _added_groups(remover, entry)
+        claims = [claim for claim in entry.last_claims if claim.stack == scope.stack and remover.covers(claim)]
+        is_protected = any(claim.lifecycle.get("destroy") is False for claim in entry.last_claims)
+        if is_protected or not (claims and (added or declared_groups(entry))):
+            continue
+        is_removed = orphan is not None and orphan.disposition is Disposition.REMOVE
+        if is_removed or ((orphan or entry.ended) and grants_access(remover.ledger, entry)):
+            continue  # the whole account is removed, or is reported
+
+        planned = _planned_claims(remover, scope, entry)
+        undeclared = _undeclared(scope, entry, planned)
+        revoked = {each for each in undeclared if existing.has_key(LedgerEntry(key=membership_key(entry, each)))}
+        if not (orphan or entry.ended):
+            revoked |= _surely_unwanted(scope, entry, planned, added)
+        elif orphan and orphan.changes:  # restoring the account takes it out of the groups that pyplay has added
+            undeclared -= added
+            revoked |= added if revoked else set()
+        if revoked:
+            revocations[entry.key] = _revocation(remover, scope, entry, claims, revoked)
+        if undeclared - revoked and can_log_in(entry):
+            left.append(_revocation(remover, scope, entry, claims, undeclared - revoked))
+    # A revocation takes the place of any other removal of its user. So the user's ended claims stay until the next
+    # apply releases them, and still say which task granted the groups.
+    return [*revocations.values(), *(removal for removal in removals if removal.key not in revocations)], left
+
+
+def _added_groups(remover: Remover, user: LedgerEntry) -> set[str]:
+    """Return the groups to which pyplay has added `user`."""
+    if user.ownership is Ownership.OBSERVED:
+        return set()
+    gained = groups_of(user.attributes or {}) - groups_of(user.original or {})
+    if gained and user.ownership is Ownership.ADOPTED:
+        undo_data = json.loads(remover.ledger.content(user.kept) or "{}")
+        return gained & groups_of(undo_data.get("altered", {}))
+    return gained
+
+
+def _undeclared(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim]) -> set[str]:
+    """Return the groups that tasks have declared for `user`, and that no task declares now."""
+    if not all(claim.present for claim in planned):  # a task removes the user
+        return set()
+    planned_tasks = {claim.claimant for claim in planned}
+    lasting = (claim for claim in user.claims if claim.claimant not in planned_tasks and not scope.ends(user, claim))
+    declared = declared_groups(user)
+    return declared - _wanted((*planned, *lasting), declared)
+
+
+def _surely_unwanted(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim], groups: set[str]) -> set[str]:
+    """Return `groups` without those that a task wants, or may still want."""
+    groups = groups - _wanted(planned, groups)
+    if not groups:
+        return groups
+    conclusive = _conclusive_claims(scope, user, planned, groups)
+    if len(conclusive) < len(user.claims):  # any other group may have come from one of the other tasks
+        groups &= {group for claim in conclusive for group in watched_groups(claim.watched)}
+        groups -= _wanted((claim for claim in user.claims if claim not in conclusive), groups)
+    return groups
+
+
+def _revocation(
+    remover: Remover, scope: ScopeClaims, user: LedgerEntry, claims: Sequence[Claim], groups: set[str]
+) -> Removal:
+    """Return the removal that takes `user` out of `groups`, in the name of the claim that has most of them."""
+    claim = max(claims, key=lambda claim: len(groups & watched_groups(claim.watched)))
+    ruling = scope.ruling(user, claim)
+    why = ruling.reason if ruling else Reason.NOT_ASKED_FOR
+    attributes = user.attributes or {}
+    return Removal(
+        entry=user,
+        claims=(claim,),
+        disposition=Disposition.RESTORE,
+        rule=replace(remover.rule(user, claim), roll_back={}),  # those options are for `pyplay undo`
+        former={**attributes, "groups": sorted(groups_of(attributes) - groups)},
+        advice=Advice(evidence=f"will be removed from {', '.join(sorted(groups))}; {why}"),
+        revoked=tuple(sorted(groups)),
+    )
+
+
+def _planned_claims(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) -> list[Claim]:
+    """Return the claims that the plan's tasks will make on the user of `entry`."""
+    return [
+        report.claim
+        for host, step in scope.steps_for(entry)
+        for report in reports_of(scope.stack, host, step, remover.ledger.codec, with_blobs=False)
+        if report.key == entry.key
+    ]
+
+
+def _conclusive_claims(
+    scope: ScopeClaims, entry: LedgerEntry, planned: Iterable[Claim], groups: set[str]
+) -> list[Claim]:
+    """Return the recorded claims whose tasks are known to want no more than the `planned` claims show."""
+    planned_tasks = {claim.claimant for claim in planned}
+
+    def is_conclusive(claim: Claim) -> bool:
+        if claim.claimant in planned_tasks:
+            return scope.is_complete(entry, claim, groups)
+        return scope.ends(entry, claim)
+
+    return list(filter(is_conclusive, entry.claims))
+
+
+def _wanted(claims: Iterable[Claim], groups: set[str]) -> set[str]:
+    """Return those of `groups` that `claims` may want. That is all of them if a task sets or ignores `groups`."""
+    wanted: set[str] = set()
+    for claim in claims:
+        if "groups" in claim.watched or {"groups", "all"}.intersection(claim.lifecycle.get("ignore_changes", ())):
+            return groups
+        wanted |= watched_groups(claim.watched)
+    return wanted & groups
+
+
+def is_still_revoked(removal: Removal, entry: LedgerEntry, run: str) -> bool:
+    """Whether no task of the apply named `run` has asked for a group that `removal` revokes."""
+    return not _wanted((claim for claim in entry.claims if claim.run == run), set(removal.revoked))

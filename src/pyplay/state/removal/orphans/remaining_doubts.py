@@ -1,0 +1,123 @@
+"""Find the doubts that a plan of an earlier revision cannot settle. See `experiment`.
+
+That plan reads the same hosts, so their state cannot be why only the earlier revision declares a resource. But it can
+be why the current one does not show a resource that it wants:
+
+    - stat: {path: /etc/app.key}
+      register: key
+    - copy: {dest: /etc/app.key, content: "…"}
+      when: force or not key.stat.exists    # `force` was true, and is now false
+
+So a task keeps its doubt if it lacks an input, has failed, was not reached, or is skipped by a condition that reads the
+host. An omission that both revisions make casts no doubt on other tasks or on other items of the loop.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.source.read_log import LOOP_ITEM, STATE, VARIABLE
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import LoopControl, TaskKind
+from pyplay.scheduler.graph.profiles import names_set_by
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.removal.orphans.loaded_tasks import INCLUDES
+from pyplay.state.removal.orphans.uncertain_tasks import TasksWithDoubts
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable
+
+    from pyplay.base.source.read_log import Read
+    from pyplay.language.playbook.model import Task
+    from pyplay.state.removal.orphans.trace import Evaluation
+
+_WITHHELD = "the host's state may keep the task from declaring a resource"
+
+
+class RemainingDoubts(TasksWithDoubts):
+    """The tasks that keep a doubt. `new_omissions` are the evaluations that omit more than in the earlier revision.
+
+    Attributes:
+        findings: For each evaluation, the addresses of the tasks whose results have gone into it, such as a `stat`.
+        withheld: The evaluations that have failed, or in which the host's state may have skipped the task or an item.
+    """
+
+    counts_state = False
+
+    def __init__(self, *args: Any, new_omissions: Collection[Evaluation], **options: Any) -> None:
+        self._new_omissions = new_omissions
+        self._state_variables: set[str] = set()
+        self._findings_by_variable: defaultdict[str, set[str]] = defaultdict(set)
+        self._include_items: dict[tuple[str, str], set[str]] = {}  # findings, by address and loop variable
+        self.findings: dict[Evaluation, set[str]] = {}
+        self.withheld: set[Evaluation] = set()
+        super().__init__(*args, **options)
+
+    def _add(self, evaluation: Evaluation) -> None:
+        task = evaluation.task
+        doubts = self._doubts
+        play = self._loader.plays[task.play_id]
+        self._follow_state(evaluation)
+        earlier_doubt = doubts.about(evaluation.vars_files, play)
+        doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
+        doubt = self._doubt_of(evaluation._replace(unfinished=None), doubt_about)
+        spreads = bool(doubt)
+        if self._is_withheld(evaluation):
+            self.withheld.add(evaluation)
+            is_new = evaluation in self._new_omissions
+            spreads = spreads or is_new
+            if is_new or not evaluation.skipped_items or evaluation.unfinished is Verdict.FAILURE:
+                doubt = _WITHHELD
+            if is_new and evaluation.unfinished is Verdict.FAILURE:
+                doubts.all_variables = doubt
+        self._doubt_by_evaluation[evaluation] = doubt
+        self._earlier.add(task)
+        if spreads:
+            self._spread(evaluation, doubt)
+        elif not doubt:
+            self._doubt_fallbacks(evaluation, doubt_about)
+
+    def _is_withheld(self, evaluation: Evaluation) -> bool:
+        task = evaluation.task
+        findings = self.findings[evaluation]
+        if evaluation.unfinished in (Verdict.FAILURE, Verdict.CONTINGENT):
+            return True
+        if task.kind is TaskKind.META:
+            return self._has_state(evaluation.reads.deciding)
+        if evaluation.is_skipped or evaluation.reads.false_conditions:
+            guards = evaluation.reads.guards
+            depends_on_items = not guards or LOOP_ITEM in guards  # without a false condition, the loop is empty
+            has_findings = findings if depends_on_items else self._findings_in(guards, task)
+            return bool(has_findings) or self._has_state((*guards, *self._recorded_reads(evaluation)))
+        return bool(findings) and task.kind in INCLUDES and task.loop is None  # a result has chosen the file
+
+    def _has_state(self, reads: Iterable[Read]) -> bool:
+        return any(
+            read.kind == STATE
+            or (read.kind == VARIABLE and (read.name in self._state_variables or self._doubts.is_changing_fact(read)))
+            for read in reads
+        )
+
+    def _findings_in(self, reads: Iterable[Read], task: Task) -> set[str]:
+        names = {read.name.removeprefix("ansible_facts.") for read in reads if read.kind == VARIABLE}
+        findings = set[str]().union(*(self._findings_by_variable[name] for name in names))
+        for (include, loop_variable), of_items in self._include_items.items():
+            if loop_variable in names and task.address.startswith(include):
+                findings |= of_items
+        return findings
+
+    def _follow_state(self, evaluation: Evaluation) -> None:
+        """Note which results have gone into `evaluation`, and pass them on to the variables that it sets."""
+        task = evaluation.task
+        reads = evaluation.reads.deciding
+        findings = self.findings[evaluation] = self._findings_in(reads, task)
+        if findings and task.kind in INCLUDES and task.loop is not None:
+            self._include_items[task.address, (task.loop_control or LoopControl()).loop_var] = findings
+        variables = {*names_set_by(task), *self._trace.variables.get(task, ())}
+        if task.register or findings or self._has_state(reads):
+            self._state_variables |= variables
+        is_finding = traits_of(task.resolved_action).contacts_host and not evaluation.is_skipped
+        for name in (*variables, *self._trace.facts_by_task.get(task, ())):
+            self._findings_by_variable[name] |= findings | ({task.address} if is_finding else set())

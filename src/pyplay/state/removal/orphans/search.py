@@ -1,0 +1,236 @@
+"""Search the ledger for a plan's orphans, scope by scope.
+
+`in_scope` judges which claims have ended, and this module turns that into removals and notes.
+
+The plan may lack a resource and yet be unable to show that its claim has ended: its task may have been skipped only
+because a variable is missing. Such a resource is kept, and the user gets the doubt and a command line that removes it.
+"""
+
+from __future__ import annotations
+
+from functools import cache, partial
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.model import Ownership
+from pyplay.ledger.prefetch import each_scope
+from pyplay.ledger.selection import Entries
+from pyplay.state.plan.model.basis import hosts_by_scope, planned_hosts
+from pyplay.state.plan.model.removals import Advice, Disposition, Orphans, Removal
+from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.recording.git import git_of
+from pyplay.state.removal.common.access import grants_access
+from pyplay.state.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.state.removal.common.existing import ExistingResources
+from pyplay.state.removal.common.needs import needs_of
+from pyplay.state.removal.common.order import in_order
+from pyplay.state.removal.common.retention import decide
+from pyplay.state.removal.common.selection import count_left, left_note, removal_command, reopened, with_commands
+from pyplay.state.removal.common.stack_notes import stack_notes
+from pyplay.state.removal.orphans.coverage import PlanCoverage
+from pyplay.state.removal.orphans.in_scope import ScopeClaims
+from pyplay.state.removal.orphans.memberships import with_revocations
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.steps import Basis, Plan
+    from pyplay.state.recording.controller.last_declared import ClaimId
+    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.state.removal.orphans.experiment import Experiment
+    from pyplay.state.removal.orphans.trace import Trace
+
+
+def search_ledger(
+    remover: Remover, plan: Plan, basis: Basis, trace: Trace, *, with_members: bool
+) -> tuple[Orphans, list[Removal]]:
+    """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt.
+
+    `plan` must cover the whole playbook. Unless `with_members` is true, an archive stands for its files.
+    """
+    project = remover.project
+    ledger = remover.ledger
+    prunes = project.request.prune
+    removals, kept_for_doubt, left_memberships = list[Removal](), list[Removal](), list[Removal]()
+    undecided: set[str] = set()  # the names of tasks
+    unwanted: list[ClaimId] = []
+    left = 0
+    coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
+    causes = None
+    existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
+    experiment = cache(partial(_new_experiment, coverage, trace, ledger))
+
+    def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
+        is_named = claim.stack == basis.stack and coverage.covers(claim) and prunes and existing.has(entry)
+        return is_named or remover.may_take_data(basis.stack, entry, claim)
+
+    acting_hosts = _hosts_acting_in_scopes(plan)
+    # Skip the scopes whose entries may describe another machine than the one that has their name now.
+    scopes = _covered_scopes(remover, basis.stack, acting_hosts) - set(basis.void)
+    coverage.records.expect(basis.stack, scopes)
+    for scope, view in each_scope(ledger, sorted(scopes), Entries.ALL if with_members else Entries.WITHOUT_MEMBERS):
+        recorded = view.entries(scope) if with_members else view.entries_without_members(scope)
+        left_keys = {key for key, entry in recorded.items() if entry.ended}
+        entries = reopened(recorded.values(), is_asked_for)
+        in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
+        found, memberships = _removals_in_scope(remover, in_scope, entries, existing)
+        if found:
+            from pyplay.state.removal.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
+
+            causes = causes or Causes(project, coverage)
+            for removal in causes.added_to(found, in_scope):
+                advised = existing.advised(removal, causes.whole_role(removal))
+                removals.append(replace(advised, was_left=removal.key in left_keys))
+        if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
+            left += count_left(entries, basis.stack, [entry.key.id for entry in entries if in_scope.manages(entry)])
+        unwanted += (
+            (claim.host, claim.order)
+            for entry in entries
+            for claim in entry.claims
+            if not claim.is_of_member and in_scope.is_unwanted(entry, claim)
+        )
+        if not prunes:
+            continue
+        left_memberships += memberships
+        staying = list[Removal]()
+        for kept in _kept_for_doubt(in_scope, entries):
+            name = in_scope.owners.undecided_task(kept.entry, kept.claim)
+            if name is None:
+                staying.append(kept)
+            elif kept.entry.ownership is not Ownership.OBSERVED:
+                undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
+        kept_for_doubt += _with_commands(remover, staying, existing)
+    removals = remover.spare_shared(removals, plan, basis.machines)
+    removals = remover.spare_replicated(removals, partial(_current_schedule, project), plan)
+    notes = [
+        f"The plan cannot tell which resources the task '{name}' manages, so a prune skips any that it may manage."
+        for name in sorted(undecided)
+    ]
+    notes += left_note(left)
+    if prunes:
+        notes += existing.notes(project.request.prune_existing, project.settings.prune_existing)
+        notes += stack_notes(project, ledger, basis.stack, removals)
+        notes += _untracked_modules_note(plan)
+    unwanted += ((removal.claim.host, removal.claim.order) for removal in removals if removal.revoked)
+    orphans = Orphans(
+        removals=tuple(removals),
+        prunes=prunes,
+        notes=(*remover.notes(), *notes),
+        unwanted=tuple(unwanted),
+        access_trials=tuple(left_memberships),
+    )
+    return with_commands(orphans, project.request, basis.stack), kept_for_doubt
+
+
+def _new_experiment(coverage: PlanCoverage, trace: Trace, ledger: Ledger) -> Experiment:
+    from pyplay.state.removal.orphans.experiment import Experiment  # noqa: PLC0415  # only if there is a doubt
+
+    return Experiment(coverage, trace, ledger)
+
+
+def _covered_scopes(remover: Remover, stack: str, acted_on: Collection[str]) -> set[str]:
+    """Return the scopes of `stack`, without the hosts outside `--limit` on which only their own tasks have claims."""
+    scopes = set(remover.ledger.scopes(stack))
+    if not remover.project.options.limit:
+        return scopes
+    excluded = {scope for scope in scopes if not (scope in acted_on or remover.covers_host(scope))}
+    return (scopes - excluded) | remover.ledger.with_claims_of_others(excluded)
+
+
+def _current_schedule(project: Project) -> Schedule:
+    return Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
+
+
+def _removals_in_scope(
+    remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry], existing: ExistingResources
+) -> tuple[list[Removal], list[Removal]]:
+    """Return the removals for the ended claims among `entries`, as `with_revocations` completes them."""
+    project = remover.project
+    decided: list[Removal] = []
+    if in_scope.has_ended_claims():
+        decided = decide(
+            entries,
+            in_scope.ends,
+            in_scope.wanted,
+            remover.rule,
+            with_data=project.request.with_data,
+            as_asked=existing.applied_to,
+            is_probed=project.request.prune,
+        )
+    explained = [_explained(project, in_scope, removal) for removal in decided]
+    return with_revocations(remover, in_scope, entries, explained, existing)
+
+
+def _untracked_modules_note(plan: Plan) -> Iterator[str]:
+    """Name the third-party modules that report no resources. An item dropped from one of those stays on its host."""
+    all_steps = (step for _, host in planned_hosts(plan) for step in host.steps)
+    steps = [step for step in all_steps if not traits_of(step.action).name]  # only built-in modules have a name there
+    probed = (step for step in steps if step.verdict in (Verdict.NONE, Verdict.ACTION))
+    untracked = {step.action for step in probed if not (step.harmless or step.keywords.handler)}
+    untracked -= {step.action for step in steps if any(step.resources)}
+    if names := sorted({action.removeprefix(HANDED_OVER_PREFIX) for action in untracked}):
+        yield (
+            f"Resources created by {', '.join(names)} are not tracked in the ledger, so they are not pruned. "
+            "Remove them with a task, such as one with `state: absent`."
+        )
+
+
+def _with_commands(remover: Remover, staying: Sequence[Removal], existing: ExistingResources) -> Iterator[Removal]:
+    """Yield those of `staying` that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
+
+    An observed resource gets no such line, and is yielded only if it grants access, or is among the `existing` ones.
+    But it keeps what it needs, as `~/.profile` keeps its owner's account. So the first line that it would block names
+    it, too. That drops its claim, and leaves it on the host.
+    """
+    unchanged = (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED)
+    yield from (kept for kept in unchanged if existing.has(kept.entry) or grants_access(remover.ledger, kept.entry))
+    listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
+    positions = {kept.key.id: position for position, kept in enumerate(listed)}
+    entries_by_command = [[kept.entry] for kept in listed]
+    observed = (kept.entry for kept in staying if kept.key.id not in positions)
+    for entry in observed:
+        if needed := [positions[need] for need in needs_of(entry.key.id, entry.needs) if need in positions]:
+            entries_by_command[min(needed)].append(entry)
+    for kept, entries in zip(listed, entries_by_command, strict=True):
+        rule = remover.rule(kept.entry, kept.claim)
+        can_revert = rule.remove if kept.entry.ownership is Ownership.OWNED else rule.restore
+        yield kept.with_advice(command=removal_command(remover.project.request, entries)) if can_revert else kept
+
+
+def _explained(project: Project, in_scope: ScopeClaims, removal: Removal) -> Removal:
+    """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
+    if removal.disposition is Disposition.KEEP and removal.new_claim is None and removal.key.id in in_scope.wanted.used:
+        removal = removal.with_advice(command=removal_command(project.request, [removal.entry]))
+    ruling = in_scope.ruling(removal.entry, removal.claim)
+    return removal.with_advice(evidence=str(ruling.reason) if ruling else "")
+
+
+def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
+    """Yield a `KEEP` for each resource that the plan does not manage, and that stays only because of a doubt."""
+    for entry in entries:
+        if entry.attributes is None or in_scope.manages(entry):
+            continue
+        judged = ((claim, in_scope.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
+        for claim, ruling in judged:
+            if ruling is not None and not ruling.has_ended:
+                yield Removal(
+                    entry=entry,
+                    claims=(claim,),
+                    disposition=Disposition.KEEP,
+                    advice=Advice(evidence=str(ruling.reason)),
+                )
+                break
+
+
+def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
+    """Return, for each scope, the hosts whose tasks act on it, by managing a resource or running a module there."""
+    hosts = {scope: dict.fromkeys(names) for scope, names in hosts_by_scope(plan).items()}
+    for name, host in planned_hosts(plan):
+        for scope in {name, *(step.scope or name for step in host.steps)}:
+            hosts.setdefault(scope, {})[name] = None
+    return {scope: list(names) for scope, names in hosts.items()}

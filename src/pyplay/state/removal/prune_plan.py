@@ -1,0 +1,221 @@
+"""Add the orphans to a plan. After the tasks of the apply, `pruning` removes them.
+
+With `--prune`, their removals are probed: tried on the hosts in check mode. A plan that has not seen the whole
+playbook, as with `--tags`, has no orphans.
+
+The removals of a plan's replacements are added and probed here, too. `check_options` refuses options that `--prune`
+cannot work with.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.runs import read_runs
+from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
+from pyplay.state.plan.model.steps import HostStatus
+from pyplay.state.plan.render.access_lines import controls_access
+from pyplay.state.recording.controller.last_declared import LastWanted
+from pyplay.state.recording.worker.protection import check_removals, refuse
+from pyplay.state.removal.common.existing import check_names
+from pyplay.state.removal.common.selection import existing_command, suspects_note
+from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.notifying import with_handlers
+from pyplay.state.removal.execute.probing import probe
+from pyplay.state.removal.execute.probing_existing import probe_orphans
+from pyplay.state.removal.execute.remover import Remover
+from pyplay.state.removal.left_access import with_left_access
+from pyplay.state.removal.orphans.search import search_ledger
+from pyplay.state.removal.remaining_files import notes_on, remaining_files, removed_from
+from pyplay.state.removal.rolling_prune import rolling_notes, with_rolling_plays
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.steps import Basis, Plan
+    from pyplay.state.removal.orphans.trace import Trace
+
+
+def restricting_option(project: Project) -> str:
+    """Return the option, such as `--tags`, that restricts the run to part of the playbook, or "" if none does."""
+    options = project.options
+    restrictions = {
+        "--tags": "all" not in options.tags,
+        "--skip-tags": options.skip_tags,
+        "--start-at-task": options.start_at_task,
+        "--target": project.request.target,
+    }
+    return next((name for name, value in restrictions.items() if value), "")
+
+
+def check_options(project: Project) -> None:
+    """Raise OptionsError if `--prune` or its related options are used in a combination that cannot work."""
+    args = project.request
+    check_names(args.prune_existing, project.settings.prune_existing)
+    if args.prune and (option := restricting_option(project)):
+        message = f"--prune cannot be used with {option}: finding orphans needs a plan of the whole playbook"
+        raise OptionsError.of("prune-option", message, help=f"remove {option}; you can still select hosts with --limit")
+    if not args.prune and (args.with_data or args.max_prune is not None):
+        raise OptionsError.of("prune-option", "--with-data and --max-prune need --prune", help="add --prune")
+
+
+def with_removals(
+    project: Project, console: Console, ledger: Ledger, plan: Plan, basis: Basis, *, trace: Trace
+) -> Plan:
+    """Return `plan` with its orphans and replacements. Removals are probed on the hosts. Raises AuthorError."""
+    remover = Remover(project, console, ledger)
+    orphans, kept_for_doubt = _find_orphans(remover, plan, basis, trace)
+    plan = _with_probed(remover, plan, basis, orphans)
+    plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
+    removals = with_handlers(project, plays_by_host, plan.orphans.removals)
+    if orphans.prunes:
+        removals = with_rolling_plays(remover, plan, trace, removals)
+        files = remaining_files(ledger, basis.stack, plays_by_host, removals, removed_from(project, plan))
+        paths = tuple((machine, file.path) for machine, file in files)
+        plan = replace(
+            plan, orphans=replace(plan.orphans, notes=(*plan.orphans.notes, *notes_on(files)), remaining_files=paths)
+        )
+    notes = (*plan.orphans.notes, *rolling_notes(removals))
+    command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
+    removals = _with_old_marked(ledger, basis.stack, (*removals, *kept_for_doubt), prunes=orphans.prunes)
+    orphans = replace(plan.orphans, removals=removals, notes=notes, existing_command=command)
+    plan = replace(plan, orphans=orphans)
+    return replace(plan, orphans=with_left_access(remover, plan, basis, trace)) if orphans.prunes else plan
+
+
+def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:
+    """Mark the orphans about which an earlier apply has given the same advice."""
+    wanted = LastWanted(ledger, stack) if removals and not prunes else None
+
+    def is_old(removal: Removal) -> bool:
+        return all(map(wanted.has_ended, removal.claims)) if wanted else removal.is_left_again
+
+    return tuple(replace(each, advice=replace(each.advice, is_old=True)) if is_old(each) else each for each in removals)
+
+
+def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
+    """Return `plan` with `orphans` and its replacements. Their removals are probed together, since they interact."""
+    if not _may_replace(remover.project, plan):
+        orphans, _ = _probe_removals(remover, orphans, replaced=())
+        return replace(plan, orphans=orphans)
+    from pyplay.state.removal.replacements import replacing  # noqa: PLC0415  # few plans replace resources
+
+    plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
+    replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
+    orphans, probed = _probe_removals(remover, orphans, remover.spare_shared(replaced, plan, basis.machines))
+    return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
+
+
+def _may_replace(project: Project, plan: Plan) -> bool:
+    return any(plan.replacements) or any(map(asks_for_replacement, project.loader.tasks.values()))
+
+
+def _probe_removals(
+    remover: Remover,
+    orphans: Orphans,
+    replaced: Sequence[Removal],
+) -> tuple[Orphans, Sequence[Removal]]:
+    """Probe removals on their hosts, and return updated copies of `orphans` and `replaced`.
+
+    `replaced` holds the removals that replacements need, and their resources are dropped from the orphans. The orphans
+    are probed only with `--prune`.
+    """
+    replaced_keys = {removal.key for removal in replaced}
+    others = tuple(
+        removal
+        for removal in orphans.removals
+        if removal.key not in replaced_keys or removal.disposition is Disposition.RELEASE
+    )
+    if not orphans.prunes:
+        probed_replaced = probe(remover, replaced) if replaced else ()
+        return replace(orphans, removals=others), probed_replaced
+    _check_prevent_destroy(remover.ledger, others)
+    probed = probe_orphans(remover, [*replaced, *others], diff=True)
+    if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
+        probed = tuple(
+            each if kind_of(each.key.kind).is_part or controls_access(each.key.id) else each.with_probe(diff=None)
+            for each in probed
+        )
+    probed_replaced = probed[: len(replaced)]
+    probed_orphans = probed[len(replaced) :]
+    _check_max_prune(remover.project, probed_orphans)  # what no longer exists does not count
+    return replace(orphans, removals=tuple(with_actions(probed_orphans))), probed_replaced
+
+
+def _check_prevent_destroy(ledger: Ledger, removals: Sequence[Removal]) -> None:
+    """Raise ProtectedError if `prevent_destroy` forbids one of `removals`."""
+    groups = by_scope(removals).items()
+    refuse(error for scope, group in groups for error in check_removals(group, ledger.entries(scope), "--prune"))
+
+
+def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
+    """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt."""
+    project = remover.project
+    # Only a plan of the whole playbook can find orphans.
+    if not (restricting_option(project) or plan.undecided_plays) and plan.is_complete:
+        may_remove = project.request.prune or _may_replace(project, plan)
+        return search_ledger(remover, plan, basis, trace, with_members=may_remove)
+    if not project.request.prune:
+        return Orphans(), []
+    reason = (
+        "a play's hosts are not known until apply"
+        if plan.is_complete
+        else "a host was not planned; exclude it with --limit"
+    )
+    suspects = suspects_note(project.request, _earlier_suspects(remover.ledger, plan, basis.stack))
+    return Orphans(notes=(f"Nothing is pruned: {reason}.", *suspects)), []
+
+
+def _earlier_suspects(ledger: Ledger, plan: Plan, stack: str) -> list[LedgerEntry]:
+    """Return the orphans that may be why hosts fail in `plan`: those that their last apply named when it failed.
+
+    Say that an orphaned site file makes `nginx -t` fail. If that task has `check_mode: false`, it fails in every later
+    plan, too. Such a plan is incomplete, so it cannot find the orphan itself.
+    """
+    wanted = LastWanted(ledger, stack)
+    failed = [name for name, host in plan.hosts.items() if host.status is HostStatus.FAILED]
+    last_applies = {host: wanted.latest_name(host) for host in failed}
+    suspects_by_run = {
+        run.name: run.suspects for run in read_runs(ledger) if run.suspects and run.name in last_applies.values()
+    }
+    if not suspects_by_run:
+        return []
+
+    def is_suspect(claim: Claim) -> bool:
+        last_apply = last_applies.get(claim.host, "")
+        return claim.order in suspects_by_run.get(last_apply, ())
+
+    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
+    return [entry for entry in entries if entry.claims and all(map(is_suspect, entry.claims))]
+
+
+def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
+    """Raise LedgerError if more resources would be pruned in one scope than `max_prune` allows."""
+    if excess := _over_max_prune(project, (removal for removal in removals if removal.changes)):
+        scope, count, max_prune = excess
+        message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {max_prune}"
+        hint = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
+        raise LedgerError.of("max-prune", message, help=hint)
+
+
+def _max_prune_with_existing(project: Project, removals: Sequence[Removal]) -> int | None:
+    """Return the `--max-prune` that a prune needs if it also takes what existed before the first apply."""
+    excess = _over_max_prune(project, (each for each in removals if each.changes or each.advice.existing_name))
+    return excess[1] if excess else project.request.max_prune
+
+
+def _over_max_prune(project: Project, removals: Iterable[Removal]) -> tuple[str, int, int] | None:
+    """Return the scope with the most `removals`, their number and `max_prune`, if they exceed that."""
+    max_prune = project.settings.max_prune if project.request.max_prune is None else project.request.max_prune
+    counts = Counter(removal.key.scope for removal in removals if not removal.is_implied)
+    return next(((scope, count, max_prune) for scope, count in counts.most_common(1) if 0 < max_prune < count), None)

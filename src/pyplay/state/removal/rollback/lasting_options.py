@@ -1,0 +1,87 @@
+"""Find the options of a release that are still in effect after its rollback.
+
+Many modules only ever add: a task without `role_attr_flags: SUPERUSER` does not revoke that flag. Their resources
+cannot be read either. So the revision's call is tried in check mode, once with each option that the release has
+changed. If that would change nothing, the host still has the release's value.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.machines import may_use
+from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.state.calls.examine import Terms, examine
+from pyplay.state.removal.common.retention import task_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Sequence
+
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.state.calls.direct_mode import DirectAccess
+    from pyplay.state.recording.controller.net_changes import Goal
+    from pyplay.state.removal.execute.remover import Remover
+
+
+class _Trial(NamedTuple):
+    """The `arguments` of the revision's `claim`, in which `option` has the release's value."""
+
+    key: Key
+    claim: Claim
+    option: str
+    arguments: ModuleOptions
+
+
+class _TrialCall(NamedTuple):
+    """Makes the `trials` of one machine, of which the ledger has the record `machine`. This runs in a worker."""
+
+    machine: JsonObject
+    trials: Sequence[_Trial]
+
+    async def __call__(self, connect: DirectAccess) -> list[tuple[Key, str]]:
+        lasting: list[tuple[Key, str]] = []
+        for key, claim, option, recorded in self.trials:
+            if may_use(self.machine, await connect.identify(claim.route), key, claim):
+                remote, arguments = connect.again(claim.route, recorded, check_mode=True)
+                finding = await examine(remote, claim.module, arguments, Terms(), check_mode=True)
+                if not any(map(finding.result.get, ("changed", "failed", "skipped"))):
+                    lasting.append((key, option))
+        return lasting
+
+
+def lasting_options(remover: Remover, goals: Iterable[Goal]) -> dict[Key, str]:
+    """Return those resources of `goals` that keep an option of the release, each with the reason for the user."""
+    goals = [goal for goal in goals if not goal.is_visible and remover.declaration(goal.claim)]
+    entries = remover.ledger.find([goal.key for goal in goals])
+    trials: defaultdict[str, list[_Trial]] = defaultdict(list)
+    for goal in goals:
+        for trial in _trials(remover, goal, entries.get(goal.key)):
+            trials[trial.claim.machine or trial.claim.host].append(trial)
+    if not trials:
+        return {}
+    ledger, reasons = remover.ledger, dict["Key", str]()
+    calls = {machine: _TrialCall(ledger.document(MACHINE, machine).body, own) for machine, own in trials.items()}
+    for machine, answer in call_hosts(remover.project, ledger, calls).items():
+        if isinstance(answer, DirectCallFailure):
+            reasons |= {trial.key: "it could not be checked" for trial in trials[machine]}
+        else:
+            reasons |= {key: f"the release's `{option}` is still in effect" for key, option in answer}
+    return reasons
+
+
+def _trials(remover: Remover, goal: Goal, entry: LedgerEntry | None) -> Iterator[_Trial]:
+    declaration = remover.declaration(goal.claim)
+    claims = [claim for claim in (entry.claims if entry else ()) if claim.module == goal.claim.module]
+    if declaration is None or declaration.by_id or not (claims and claims[-1].present):
+        return
+    # Several tasks may manage the resource. What any of them declares belongs to the revision.
+    calls = {task_of(claim): (claim, remover.ledger.arguments(claim.arguments) or {}) for claim in claims}
+    released = {record.entry.claims[0].arguments: task_of(record.entry.claims[0]) for record in goal.records}
+    for digest, task in released.items():
+        claim, arguments = calls.get(task) or calls[task_of(claims[-1])]
+        for option, value in declaration.settings_in(remover.ledger.arguments(digest) or {}).items():
+            if arguments and all(value != declared.get(option) for _, declared in calls.values()):
+                yield _Trial(goal.key, claim, option, {**arguments, option: value})

@@ -1,0 +1,216 @@
+"""List the changes that a rollback has not reverted, with the reasons. Any but a by-product makes it fail."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.source.booleans import read_boolean
+from pyplay.ledger.model import Key
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.report.shown import join_names
+from pyplay.state.removal.common.dispositions import describe
+from pyplay.state.removal.common.retention import task_of
+from pyplay.state.removal.execute.reading import read_states
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import ChangeRecord, Claim, LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.state.recording.controller.net_changes import Goal
+    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.state.removal.rollback.planned import Planned
+
+_MAX_LISTED = 20
+
+
+class Left(NamedTuple):
+    """Something that the task of `claim` leaves after a rollback. A by-product does not fail the rollback."""
+
+    claim: Claim
+    name: str
+    reason: str
+    is_by_product: bool = False
+
+
+def remaining_lines(left: Iterable[Left]) -> list[str]:
+    """Return a line for each item of `left`, with all hosts that have it."""
+    hosts: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+    for claim, name, reason, is_by_product in left:
+        heading = "Left" if is_by_product else "Not rolled back"
+        host = claim.host if claim.machine in ("", "localhost") else claim.machine
+        hosts[heading, f"{name}, because {reason}"].add(host)
+    return [f"{heading} on {join_names(sorted(own))}: {text}." for (heading, text), own in hosts.items()]
+
+
+def left_of(goal: Goal, reason: str) -> Left:
+    """Return the item for the resource of `goal`. A by-product came with another resource, as a user's home does."""
+    is_by_product = goal.state is None and goal.claim.implied and bool(goal.claim.along) and not goal.claim.is_of_member
+    return Left(goal.claim, _name_of(goal), reason, is_by_product)
+
+
+def _name_of(goal: Goal) -> str:
+    return describe(goal.records[-1].entry)
+
+
+def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Planned) -> Iterator[Left]:
+    """Yield the trees in which the runs have changed or deleted files of which the ledger has no record.
+
+    An `emptied` directory does not count if the revision empties it, too.
+    """
+    lost = (goal for goal in emptied if all(use.resource.after for use in planned.uses.get(goal.key, ())))
+    for goal in (*goals, *lost):
+        if (goal.state or {}).get("type") != "directory":
+            continue
+        changed = {each for record in goal.records for each in record.entry.claims[0].watched}
+        repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
+        options = {option for use in repeated for option, value in (use.step.arguments or {}).items() if value}
+        is_set_again = changed & {"owner", "group", "mode"} <= options if options else False
+        if goal.has_lost_contents or (any("recursive" in each for each in goal.undo_data) and not is_set_again):
+            yield Left(goal.claim, f"the contents of {_name_of(goal)}", "their earlier state was not recorded")
+
+
+def lost_data(goals: Iterable[Goal], remover: Remover) -> Iterator[Left]:
+    """Yield the resources with data, such as databases, that the runs have removed. Those return empty."""
+    for goal in goals:
+        if goal.state is None or goal.key.kind == "path" or not remover.declaration(goal.claim):
+            continue
+        removed = (each.entry for each in goal.records if each.entry.attributes is None)
+        if any(remover.rule(entry, goal.claim).data for entry in removed):
+            yield Left(goal.claim, f"the data of {_name_of(goal)}", "the release deleted it")
+
+
+def missing_handlers(removals: Iterable[Removal]) -> Iterator[Left]:
+    """Yield each handler that has loaded a reverted resource, and that the revision lacks."""
+    for removal in removals:
+        for name in removal.notifications.unnotified if removal.changes else ():
+            yield Left(removal.claim, f"what the handler '{name}' loaded", "the revision lacks that handler")
+
+
+def unmet_settings(remover: Remover, settings: Sequence[Removal]) -> Iterator[Left]:
+    """Read the files of `settings` after the rollback, and yield those that are not in their former state."""
+    states = read_states(remover, {each.key: each.claim for each in settings})
+    for each in settings:
+        state, former = states.get(each.key), each.former
+        if each.key not in states or (former.items() - (state or {}).items() if former else state):
+            name = f"what the task '{each.claim.shown_name}' changed in {each.entry.label}"
+            yield Left(each.claim, name, "the revision's task did not restore that file")
+
+
+def created_files(
+    remover: Remover, records: Sequence[ChangeRecord], rollbacks: Collection[str], known: Collection[Key]
+) -> Iterator[Left]:
+    """Read the files that commands and third-party modules have created, and yield those that remain.
+
+    `records` are those of the release, and of the runs `rollbacks`. The files in `known` are named elsewhere.
+    A file is a by-product if the revision writes it as well, or if its task creates new files in every run, as
+    `ufw reset` does with its backups.
+    """
+    first: dict[Key, ChangeRecord] = {}
+    for record in records:
+        first.setdefault(record.entry.key, record)
+    created = {key: record.entry for key, record in first.items() if record.observation and record.before is None}
+    scopes = {key.scope for key in created}
+    managed = {key for scope in scopes for key, entry in remover.ledger.entries(scope).items() if entry.claims}
+    claims = {key: entry.claims[0] for key, entry in created.items() if key not in known and key not in managed}
+    states = read_states(remover, claims)
+    remaining = {key for key in claims if states.get(key, {}) is not None}
+
+    own = [record for record in records if record.observation and record.entry.run in rollbacks]
+    rewritten = {record.entry.key for record in own}
+    creating_tasks = {task_of(record.entry.claims[0]) for record in own if record.before is None}
+    groups: defaultdict[tuple[str, str, bool], list[Key]] = defaultdict(list)
+    for key in sorted(remaining):
+        if key._replace(identity=posixpath.dirname(key.identity)) not in remaining:  # a directory stands for its files
+            is_by_product = key in rewritten or task_of(claims[key]) in creating_tasks
+            groups[key.scope, claims[key].shown_name, is_by_product].append(key)
+    for (_, task, is_by_product), keys in groups.items():
+        names = join_names([created[key].label for key in keys], _MAX_LISTED)
+        yield Left(claims[keys[0]], names, f"no rollback deletes what the task '{task}' created", is_by_product)
+
+
+def backups(goals: Iterable[Goal], ledger: Ledger) -> Iterator[Left]:
+    """Yield the copies that tasks with `backup: true` have made of the files of `goals`."""
+    for goal in goals:
+        entry = goal.records[-1].entry
+        arguments = ledger.arguments(entry.claims[0].arguments) or {}
+        has_old_text = kind_of(goal.key.kind).is_part or "content" in goal.altered
+        if has_old_text and goal.key.id.file.startswith("/") and read_boolean(arguments.get("backup")):
+            name = describe(entry) if entry.is_hidden else goal.key.id.file
+            yield Left(goal.claim, f"the backups of {name}", "its task has `backup: true`", is_by_product=True)
+
+
+def unmet_goals(
+    remover: Remover, goals: Sequence[Goal], planned: Planned, restored: Collection[Key], run: str
+) -> Iterator[tuple[Goal, str]]:
+    """Read the hosts after the rollback `run`, and yield those of `goals` that they do not meet, each with a reason.
+
+    The hosts have confirmed the reverts of the resources in `restored`.
+    """
+    scopes = {goal.key.scope for goal in goals}
+    entries = {key: entry for scope in scopes for key, entry in remover.ledger.entries(scope).items()}
+    visible = {goal.key: _reading_claim(goal, entries) for goal in goals if goal.is_visible}
+    targets = dict(_declared_targets(visible, entries, planned))
+    states = read_states(remover, {target: visible[key] for key, target in targets.items()} | visible)
+    created = {goal.key.scope for goal in goals if goal.state is None and goal.key in restored}
+    for goal in goals:
+        if goal.key not in states:
+            is_met = goal.key in restored or (not goal.is_visible and _is_set_again(goal, entries, planned, run))
+        elif states[goal.key] is None and goal.key in restored and goal.records[0].previous is None:
+            is_met = goal.key.scope in created or goal.state is None  # it has gone with the package that brought it
+        else:
+            is_met = planned.is_met(goal, states[goal.key])
+        if not is_met:
+            yield goal, _difference(goal, states)
+        elif goal.key in targets and states.get(targets[goal.key], {}) is None:  # as after a clean-up command
+            yield goal, "its target is missing"
+
+
+def _difference(goal: Goal, states: Mapping[Key, Attributes | None]) -> str:
+    """Return how the resource differs from its unmet `goal`."""
+    if goal.key not in states:
+        return "it could not be read" if goal.is_visible else "no task of the revision restored it"
+    actual, wanted = states[goal.key], goal.state
+    if actual is None or wanted is None:
+        return "it is missing" if actual is None else "it still exists"
+    names = sorted(name for name in goal.altered if actual.get(name, wanted[name]) != wanted[name])
+    return f"it differs from the recorded state in {join_names(names)}"
+
+
+def _declared_targets(
+    keys: Iterable[Key], entries: Mapping[Key, LedgerEntry], planned: Planned
+) -> Iterator[tuple[Key, Key]]:
+    """Yield each link among `keys` with its target, if the revision makes that."""
+    for key in keys:
+        link_target = entries[key].link_target if key in entries else None
+        if (
+            link_target
+            and (uses := planned.uses.get(target := Key(key.scope, *link_target)))
+            and uses[-1].resource.after
+        ):
+            yield key, target
+
+
+def _reading_claim(goal: Goal, entries: Mapping[Key, LedgerEntry]) -> Claim:
+    claims = entries[goal.key].claims if goal.key in entries else ()
+    return claims[-1] if claims else goal.claim
+
+
+def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: Planned, run: str) -> bool:
+    """Whether a resource whose state cannot be read has got the arguments again that it had before."""
+    earlier, entry = goal.earlier_claim, entries.get(goal.key)
+    last, is_archive = goal.records[-1], kind_of(goal.key.kind).saves_nothing
+    if is_archive and all(record.is_removal for record in goal.records):
+        return True  # a prune removes only its members, which have goals of their own
+    if not planned.uses_of(goal) or goal.key in planned.held:
+        return False
+    if earlier is None or entry is None or goal.key not in planned.uses:
+        return True
+    # An archive may have got other contents under its old name. Then only unpacking it again restores them.
+    has_same_name = not last.is_removal and last.entry.claims[0].arguments == earlier.arguments
+    is_unpacked = entry.run == run or not (is_archive and has_same_name)
+    return is_unpacked and any(claim.arguments == earlier.arguments for claim in entry.claims)

@@ -1,0 +1,54 @@
+"""Tell the reviewer of a rollback what comes back that may have been taken away on purpose, and what is held."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import SECRET_TEXT
+from pyplay.report.shown import join_names
+from pyplay.state.plan.render.access_lines import controls_access
+from pyplay.state.removal.common.dispositions import describe
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.state.recording.controller.net_changes import Goal
+
+_ACCOUNTS = ("user", "group")
+
+
+def returning_lines(goals: Iterable[Goal]) -> Iterator[str]:
+    """Yield a line for the accounts, keys, rules and secrets among `goals`, with hosts that have the same together."""
+    names: defaultdict[str, list[str]] = defaultdict(list)
+    for goal in goals:
+        if name := _what_returns(goal):
+            names[goal.claim.host].append(name)
+    yield from by_hosts("Returns on", names)
+
+
+def _what_returns(goal: Goal) -> str:
+    last = goal.records[-1].entry
+    if goal.state is None:
+        return ""
+    is_login = goal.key.kind in _ACCOUNTS or goal.key.kind.endswith(("_user", "_role", "_grant"))
+    if is_login and last.attributes is None:
+        return describe(last)
+    if goal.key.kind == "user" and goal.altered & {"password", "password_lock", "groups", "expires", "shell"}:
+        return f"the earlier {join_names(sorted(goal.altered))} of {describe(last)}"
+    if goal.key.kind != "cron" and controls_access(goal.key.id) and "/cron" not in goal.key.id.file:
+        return describe(last) if last.attributes is None else f"the earlier {describe(last)}"
+    has_secret = any(
+        SECRET_TEXT in entry.secret for each in goal.records for entry in (each.entry, each.previous) if entry
+    )
+    if (has_secret and "content" in goal.altered) or (is_login and not goal.is_visible):
+        return f"any earlier secret in {describe(last)}"
+    return ""
+
+
+def by_hosts(heading: str, names: dict[str, list[str]]) -> Iterator[str]:
+    """Yield `heading` with hosts and their `names`, once for all hosts that have the same."""
+    hosts: defaultdict[str, list[str]] = defaultdict(list)
+    for host, own in sorted(names.items()):
+        hosts[", ".join(dict.fromkeys(own))].append(host)
+    return (f"{heading} {join_names(group)}: {text}." for text, group in hosts.items())

@@ -1,0 +1,458 @@
+"""Plan the revision of a rollback so that it reaches the recorded state, and changes nothing else.
+
+A first plan shows which goals the revision's tasks reach. The other resources are *reverted*: restored from the record,
+as by an undo. Those reverts take the place of the plan's orphans, and are carried out as a prune is.
+
+The tasks are probed before any revert is made, so the reverts are added to the forecast. The first plan assumes that
+they are those of the resources which the newer runs have added. If that turns out wrong, the revision is planned again.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.state import timed_name
+from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.sections import Section
+from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.model import Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.runs import read_runs
+from pyplay.report.shown import join_names
+from pyplay.state.plan.model.removals import Disposition, Removal
+from pyplay.state.recording.controller.hosts import resolve_intents
+from pyplay.state.recording.controller.net_changes import NetChanges
+from pyplay.state.recording.worker.holding import Holding, Revert, Roles, file_of
+from pyplay.state.recording.worker.protection import RULE, check_removals
+from pyplay.state.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.state.removal.common.dispositions import describe
+from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.notifying import with_handlers
+from pyplay.state.removal.execute.outcomes import without_claims
+from pyplay.state.removal.execute.probing import probe
+from pyplay.state.removal.execute.reading import read_states
+from pyplay.state.removal.execute.remover import Remover
+from pyplay.state.removal.remaining_files import notes_on, remaining_files
+from pyplay.state.removal.rollback import remainder
+from pyplay.state.removal.rollback.newer_runs import NewerRuns
+from pyplay.state.removal.rollback.planned import Planned, RevisionActions
+from pyplay.state.removal.rollback.returning import by_hosts, returning_lines
+from pyplay.state.removal.rollback.slots import Slot, slots_of
+from pyplay.state.removal.undo.undoing import has_reported_change
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Sequence
+
+    from pyplay.ledger.model import ChangeRecord
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.steps import Plan, Step
+    from pyplay.state.recording.controller.net_changes import Goal
+    from pyplay.state.recording.controller.releases import Subject
+    from pyplay.state.removal.rollback.shares import Share
+
+_MOST_HELD = 20
+"""The most held resources that a preview names for one host."""
+
+
+class Reverts:
+    """What one `share` of the rollback of `subject` does. It does not contact the `omitted` hosts.
+
+    Attributes:
+        holding: What the revision's tasks may change, once `prepare` has been called.
+        needs_new_plan: Whether the last plan has assumed other reverts than it has found.
+        slots: When each revert is made.
+        remaining: A line for all that stays of the newer runs: as planned, and after `verify` as found.
+    """
+
+    def __init__(
+        self, ledger: Ledger, subject: Subject, share: Share, omitted: Collection[str], *, with_data: bool
+    ) -> None:
+        self._ledger, self.subject, self.share, self._with_data = ledger, subject, share, with_data
+        self._roles = Roles(
+            affected=share.affected.difference(omitted),
+            reached=frozenset(subject.hosts if subject.taken_runs else ()),
+            elsewhere=share.elsewhere | share.affected.intersection(omitted),
+            omitted=frozenset(omitted),
+            with_revision=share.with_revision,
+            reads_all=subject.named is not None,
+        )
+        self._chosen: set[Key] | None = None  # the resources that are reverted
+        self.needs_new_plan = False
+        self.slots: dict[Key, Slot] = {}
+        self.remaining: list[str] = []
+
+    def prepare(self, project: Project) -> Holding:
+        """Return what the workers need to plan the loaded `project`. Raises AuthorError."""
+        run_in_order(project)
+        if self._chosen is not None:
+            return self.holding
+        # Only now are the hosts locked. The bad apply may have been running until then, or have crashed.
+        resolve_intents(project, self._ledger)
+        changes = self._changes = self.subject.changes(self._roles.affected)
+        self._goals = {key: goal for key, goal in changes.goals.items() if goal.is_change}
+        self._transient = changes.transient | self.subject.changes_of(self.share.target).transient
+        self._fresh = self.share.without_target | self.subject.unrecorded_hosts | self._rebuilt_hosts()
+        self._newer = NewerRuns(self._ledger, self.subject.taken, _undoable(changes))
+        changed = [each for each in changes.records if each.change is not Change.NONE or each.is_removal]
+        claims = (each.entry.claims[0] for each in changed)
+        plays = [play.address for play in project.loader.plays.values()]
+        rolling = [play for play in project.loader.plays.values() if play.serial]
+        added = [goal for goal in self._goals.values() if _may_fail_its_task(goal) and goal.key not in self._transient]
+        self._assumed = {goal.key for goal in added}
+        self.holding = Holding(
+            ledger=self._ledger,
+            roles=self._roles,
+            drains=Section(block for play in rolling for block in (*play.pre_tasks, *play.post_tasks)),
+            draining_plays={play.address for play in rolling if any(block.tasks for block in play.pre_tasks)},
+            touched={each.entry.key for each in changed},
+            transient=self._transient,
+            rewritten={file_of(key) for key, goal in self._goals.items() if _is_rewritten(goal)},
+            tasks={(claim.host, stable_address(claim.address), claim.item) for claim in claims},
+            free={*self._fresh, *self.share.free},
+            removed=self._removed_since(),
+            frozen=changes.superseded,
+            reverts=_by_host((goal, Address(goal.claim.address).nearest(plays)) for goal in added),
+        )
+        return self.holding
+
+    def _rebuilt_hosts(self) -> set[str]:
+        """Return the hosts of which the ledger has nothing from before the runs. They are not emptied."""
+        first = min((run.name for run in self.subject.taken_runs), default="")
+        claims = (claim for entry in self._changes.entries.values() for claim in entry.claims)
+        known = {claim.host for claim in claims if timed_name(claim.order / 1e6) < first}
+        known.update(goal.claim.host for goal in self._changes.goals.values() if goal.records[0].previous)
+        return {goal.claim.host for goal in self._goals.values()} - known
+
+    def _removed_since(self) -> set[Key]:
+        """Return the resources that the runs which stay have removed since the revision was applied."""
+        runs = (run for run in read_runs(self._ledger) if run.name > self.share.target.name and run.may_have_changed)
+        names = {run.stands_for for run in runs}.difference(self.subject.taken)
+        goals = NetChanges(self._ledger, dict.fromkeys(names, self.subject.hosts)).goals
+        return {key for key, goal in goals.items() if goal.records[-1].entry.attributes is None}
+
+    def added_to(self, plan: Plan, project: Project, console: Console) -> Plan:
+        """Return `plan` with the reverts, which are probed on the hosts. Raises AuthorError."""
+        if plan.ledger and (moved := [host for host in plan.ledger.void if host in self._roles.affected]):
+            message = f"{join_names(moved)} is not the machine that the last apply has changed"
+            hint = "omit that host with --limit; to return it, check the revision out, correct the inventory, and apply"
+            raise AuthorError.of("machine-replaced", message, help=hint)
+        plan = self._without_silent_hosts(plan)
+        planned = self._planned = Planned(plan, self._transient)
+        ran = self.subject.changes_of(self.share.target).actions
+        actions = RevisionActions(plan, project, ran, self._ledger.codec)
+        self._newer.disregard_actions(actions.repeats)
+        remover = Remover(project, console, self._ledger)
+        schedule = Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
+        probed = partial(self._probed, remover, plan, schedule)
+        is_first = self._chosen is None
+        removals = self._choose(probed) if self._chosen is None else probed(self._chosen)
+        removals = with_actions(
+            with_handlers(project, {name: host.plays for name, host in plan.hosts.items()}, removals)
+        )
+        self.slots = slots_of(removals, self._goals, self._changes.entries, planned, schedule)
+        removals = [replace(each, rolling_play=self.slots.get(each.key, Slot(0, 0)).play) for each in removals]
+        self._hold_for(removals)
+        reverted = {key: slot.task for key, slot in self.slots.items()}
+        self.needs_new_plan = is_first and (reverted != dict.fromkeys(self._assumed, "") or self._freezes_a_task())
+        if not self.needs_new_plan:
+            self.holding = replace(self.holding, reverts={}, as_wanted=planned.as_wanted, held=set(planned.held))
+        return self._completed(plan, remover, removals, actions)
+
+    def _without_silent_hosts(self, plan: Plan) -> Plan:
+        """Return `plan` without the idle hosts that are unreachable. They are not contacted again."""
+        silent = {
+            name
+            for name, host in plan.hosts.items()
+            if name not in self._roles.affected and any((step.answer or {}).get("unreachable") for step in host.steps)
+        }
+        self._roles = replace(self._roles, omitted=self._roles.omitted | silent)
+        hosts = {name: host for name, host in plan.hosts.items() if name not in silent}
+        return replace(
+            plan, hosts={name: replace(host, steps=tuple(map(_unsure, host.steps))) for name, host in hosts.items()}
+        )
+
+    def _choose(self, probed: partial[list[Removal]]) -> list[Removal]:
+        """Decide which resources are reverted, and return their removals. What cannot be is left to its tasks."""
+        planned, goals = self._planned, self._goals
+        for key, goal in list(goals.items()):
+            is_managed = bool(planned.uses_of(goal))
+            if is_managed and (goal.claim.host in self._fresh or key in self._newer.overwritten):
+                del goals[key]  # the record has no state that the host has run with
+        due = {key for key, goal in goals.items() if goal.claim.host in planned.hosts and not planned.reaches(goal)}
+        due -= self._changes.superseded
+        self._chosen = chosen = self._with_whole_files(due)
+        removals = probed(chosen)
+        failed = {each.key for each in removals if not (each.changes or each.gone)}
+        if unrestorable := self._with_whole_files({key for key in failed if planned.uses_of(goals[key])}):
+            chosen -= unrestorable
+            moving = {key for key in unrestorable for use in planned.uses.get(key, ()) if use.resource.moving}
+            self.holding.frozen = moving.union(self.holding.frozen)  # the newest commit is not the earlier one
+            return probed(chosen)
+        return removals
+
+    def _with_whole_files(self, keys: set[Key]) -> set[Key]:
+        """Return `keys` with all changes to their files. A mode may return only together with the former content."""
+        files = {file_of(key) for key in keys if key.kind == "path" or kind_of(key.kind).is_part} & self._goals.keys()
+        in_files = (key for key in self._goals if key in files or (kind_of(key.kind).is_part and file_of(key) in files))
+        return keys.union(key for key in in_files if key not in self._transient)
+
+    def _probed(self, remover: Remover, plan: Plan, schedule: Schedule, chosen: Collection[Key]) -> list[Removal]:
+        newer, removals = self._newer, list[Removal]()
+        newer.chosen = chosen
+        for scope in sorted({key.scope for key in chosen}):
+            entries = newer.as_one_run(self._ledger.entries(scope))
+            protected = {key: entry for key, entry in entries.items() if _has_protection_rule(entry)}
+            for removal in newer.decide(scope, entries, remover.rule, with_data=self._with_data):
+                is_protected = removal.changes and any(check_removals([removal], protected, "rollback"))
+                kept = replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")
+                removals.append(kept if is_protected else removal)
+        spared = remover.spare_shared(removals, plan, plan.ledger and plan.ledger.machines)
+        spared = remover.spare_replicated(spared, lambda: schedule, plan)
+        probed = probe(remover, spared, diff=remover.project.options.diff)
+        return newer.completed(probed, partial(read_states, remover))
+
+    def _hold_for(self, removals: Sequence[Removal]) -> None:
+        """Keep the tasks from changing what `removals` restore, and have the next plan expect those."""
+        final = [each for each in removals if (each.changes or each.gone) and not _is_rebuilt(self._goals[each.key])]
+        self.holding = replace(
+            self.holding,
+            roles=self._roles,
+            frozen={*self.holding.frozen, *(each.key for each in final)},
+            restored={each.key for each in final if each.changes},
+            reverts=_by_host((self._goals[key], slot.task or slot.play) for key, slot in self.slots.items()),
+        )
+
+    def _freezes_a_task(self) -> bool:
+        frozen = set(self.holding.frozen).difference(self._changes.superseded)
+        return any(key in frozen or file_of(key) in frozen for key in self._planned.uses)
+
+    def _completed(self, plan: Plan, remover: Remover, removals: Sequence[Removal], actions: RevisionActions) -> Plan:
+        """Return `plan` with `removals` in the place of its orphans, and note what will remain."""
+        planned, affected = self._planned, self._roles.affected & self._planned.hosts.keys()
+        new = [each for each in self._changes.actions if each.claims[0].host in affected and not actions.has(each)]
+        dropped = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
+        dropped = list({each.claim.claimant: each for each in dropped if has_reported_change(each)}.values())
+        # A described module's action, such as ufw's log level, is a setting. Its files show whether it was set back.
+        repeated = (each for each in dropped if remover.declaration(each.claim) and actions.has_task(each.claim))
+        settings = {each.claim.claimant: self._newer.files_of(each) for each in repeated}
+        self._settings = list({file.key: file for own in settings.values() for file in own}.values())
+        dropped = [each for each in dropped if not settings.get(each.claim.claimant)]
+        files = remaining_files(self._ledger, self.share.target.stack, affected, removals, lambda _: False)
+        unknown = "pyplay does not know what the task changed"
+        self._left = [
+            *(remainder.Left(each.claim, f"the task '{each.claim.shown_name}'", unknown) for each in dropped),
+            *remainder.backups(self._goals.values(), self._ledger),
+            *remainder.unrecorded(self._goals.values(), self._changes.emptied, planned),
+            *remainder.lost_data(self._goals.values(), remover),
+            *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, Slot(0, 0)).task),
+        ]
+        self._certain = [*notes_on(files), *self._doubts(plan, remover.project)]
+        self._named_files = {Key(machine, "path", file.path) for machine, file in files}
+        self._named_files.update(each.key for each in self._settings)
+        self._gone = {each.key for each in removals if each.gone}
+        self._kept = self._reasons_to_keep(removals)
+        notes = self._remain(remainder.left_of(self._goals[key], reason) for key, reason in self._kept.items())
+
+        keys = {removal.key for removal in removals}.union(planned.held)
+        released = (each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE)
+        forgotten = (*(each for each in released if each.claim.host in affected), *self._only_found(affected))
+        reason = f"cannot be undone: {unknown}"
+        shown = [
+            *self._with_own_entries(removals),
+            *self._newer.with_observed_files(replace(each, reason=reason) for each in dropped),
+            *(each for each in forgotten if each.key not in keys),
+        ]
+        if self.slots:
+            notes.insert(0, "Each host is reverted in its own batch, after its pre_tasks.")
+        orphans = replace(
+            plan.orphans,
+            removals=tuple(shown),
+            prunes=True,
+            notes=(*notes, *self._held_lines()),
+            unwanted=tuple(each for each in plan.orphans.unwanted if each[0] in affected),
+            remaining_files=tuple((machine, file.path) for machine, file in files),
+        )
+        return replace(plan, orphans=orphans)
+
+    def _reasons_to_keep(self, removals: Sequence[Removal]) -> dict[Key, str]:
+        """Return the goals that neither `removals` nor a task will reach, each with the reason."""
+        reasons = dict.fromkeys(self.holding.frozen, "its earlier state cannot be restored")
+        reasons |= dict.fromkeys(self._changes.superseded, "another run changed it later")
+        for removal in removals:
+            if removal.changes or removal.gone:
+                reasons.pop(removal.key, None)
+            else:
+                reasons[removal.key] = removal.reason.removeprefix("cannot be undone: ") or "it cannot be restored"
+        return {key: reasons[key] for key in self._goals if key in reasons}
+
+    def _remain(self, found: Iterable[remainder.Left]) -> list[str]:
+        """Note that `found` remains besides what is certain to, and return the lines that say so."""
+        left = [*found, *self._left]
+        self.remaining = [*remainder.remaining_lines(each for each in left if not each.is_by_product), *self._certain]
+        return [*self.remaining, *remainder.remaining_lines(each for each in left if each.is_by_product)]
+
+    def verify(self, remover: Remover, run: str) -> list[str]:
+        """Compare the hosts with their goals after the rollback `run`, and return the lines on what differs."""
+        from pyplay.state.removal.rollback.lasting_options import lasting_options  # noqa: PLC0415  # it loads workers' code
+
+        goals = [goal for goal in self._goals.values() if goal.claim.host in self._planned.hosts]
+        restored = self._gone.union(each.key for each in remover.done if not each.reason or not each.former)
+        unmet = remainder.unmet_goals(remover, goals, self._planned, restored, run)
+        reasons = {goal.key: self._kept.get(goal.key, reason) for goal, reason in unmet}
+        set_again = self._goals.keys() - reasons.keys() - restored
+        reasons |= lasting_options(remover, (goal for goal in goals if goal.key in set_again))
+        left = [remainder.left_of(self._goals[key], reason) for key, reason in reasons.items()]
+        left += remainder.unmet_settings(remover, self._settings)
+
+        hosts = self._planned.hosts.keys() - self._fresh
+        all_records = (*self._changes.records, *self._ledger.changes(run))
+        records = [each for each in all_records if any(claim.host in hosts for claim in each.entry.last_claims)]
+        rollbacks = {run, *(each.name for each in self.subject.runs if each.rolls_back_to)}
+        left += remainder.created_files(remover, records, rollbacks, self._named_files)
+        return self._remain(left)
+
+    def returning(self) -> list[str]:
+        """Return the lines with which the preview starts."""
+        return list(returning_lines(self._goals.values()))
+
+    def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
+        """Yield `removals` with what the ledger says of their past. A prune checks that, and an undo restores it."""
+        for removal in removals:
+            own = self._changes.entries.get(removal.key, removal.entry)
+            yield replace(removal, entry=replace(own, attributes=removal.entry.attributes))
+
+    def _only_found(self, hosts: Collection[str]) -> Iterator[Removal]:
+        """Yield the removals that forget what only the newer runs have claimed, and what leaves nothing to revert."""
+        planned = self._planned
+        for scope in self._ledger.scopes(self.share.target.stack):
+            is_planned = scope in hosts or any(key.scope == scope for key in planned.uses)
+            for key, entry in self._ledger.entries(scope).items() if is_planned else ():
+                is_new = entry.claims and all(
+                    claim.host in self.subject.taken.get(claim.run, ())
+                    and claim.host in hosts
+                    and planned.undecided_position(claim) is None
+                    for claim in entry.claims
+                )
+                is_overwritten = key in self._goals and kind_of(key.kind).saves_nothing
+                if is_new and (entry.ownership is Ownership.OBSERVED or is_overwritten) and key not in planned.uses:
+                    reason = "only a newer revision declared it, and it leaves nothing to revert"
+                    yield Removal(entry=entry, claims=entry.claims, disposition=Disposition.FORGET, reason=reason)
+
+    def entry_after(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
+        """Return `entry` as it is after `removal`."""
+        is_reverted = removal.key in self._newer.chosen and (removal.changes or removal.gone)
+        return self._newer.entry_after_undo(entry, removal) if is_reverted else without_claims(entry, removal)
+
+    def _doubts(self, plan: Plan, project: Project) -> Iterator[str]:
+        """Yield a line for each reason why more may remain than the ledger lists."""
+        if expired := [run.name for run in self.subject.taken_runs if run.trimmed]:
+            yield f"Not rolled back: what {join_names(expired)} changed, because that undo data has expired."
+        unknown = sorted(self._roles.affected.difference(plan.hosts, plan.unreached))
+        if unknown := [host for host in unknown if self._has_work(host) or not project.inventory.get_host(host)]:
+            yield f"Not rolled back: {join_names(unknown)}, which no play of the revision has."
+        steps = (step for host in self._planned.hosts.values() for step in host.steps)
+        if names := sorted({f"'{step.name}'" for step in steps if step.transfer and step.transfer.source}):
+            yield f"Not rolled back: what {join_names(names)} sends, because rsync reads the files as they are now."
+        if self.subject.named:
+            yield from self._held_lines(drifted=True)
+
+    def _has_work(self, host: str) -> bool:
+        return any(goal.claim.host == host for goal in self._goals.values())
+
+    def _held_lines(self, *, drifted: bool = False) -> Iterator[str]:
+        """Yield what the revision would change although the runs have not, or only that of it which has `drifted`."""
+        held = {key: use for key, use in self._planned.held.items() if key not in self._goals}
+        held = {key: use for key, use in held.items() if file_of(key) not in self._goals}
+        held = {key: use for key, use in held.items() if use.host not in self._roles.elsewhere}
+        entries = {
+            key: entry for scope in {key.scope for key in held} for key, entry in self._ledger.entries(scope).items()
+        }
+        names: defaultdict[str, list[str]] = defaultdict(list)
+        for key, use in held.items():
+            entry = entries.get(key)
+            has_drifted = entry is not None and bool(drifted_attributes(entry, use.resource.before))
+            if drifted == (has_drifted and self.subject.named is not None):
+                names[use.host].append(describe(entry or LedgerEntry(key=key, secret=use.resource.secret)))
+        if drifted:
+            return by_hosts("Changed outside an apply, and not rolled back, on", names)
+        return by_hosts("Held as it is on", {host: [join_names(own, _MOST_HELD)] for host, own in names.items()})
+
+
+def run_in_order(project: Project) -> None:
+    """Have the hosts of `project` run their tasks in step, so that a revert can be made between two tasks."""
+    for play in project.loader.plays.values():
+        if (play.strategy or project.settings.strategy) != "linear":
+            play.strategy = "linear"
+
+
+def _by_host(reverts: Iterable[tuple[Goal, str]]) -> dict[str, list[Revert]]:
+    """Return the changes that restore some goals. Each goal comes with the address at which that happens."""
+    by_host: defaultdict[str, list[Revert]] = defaultdict(list)
+    for goal, address in reverts:
+        key, claim = goal.key, goal.claim
+        before, after = goal.records[-1].entry.attributes, None if _is_rebuilt(goal) else goal.state
+        is_tree = kind_of(key.kind).is_tree or (before or {}).get("type") == "directory"
+        resource = Resource(
+            id=key.id,
+            change=Change.REMOVE if after is None else Change.CREATE if before is None else Change.UPDATE,
+            endpoint="" if key.scope == claim.machine else key.scope,
+            before=before,
+            after=after,
+            writes=(key.id.file + "/" * is_tree,) if key.identity.startswith("/") else (),
+            opaque=kind_of(key.kind).is_software,
+        )
+        by_host[claim.host].append(Revert(address, claim.machine, resource))
+    return dict(by_host)
+
+
+def _may_fail_its_task(goal: Goal) -> bool:
+    """Whether the revision's task, if it has one, may fail unless the resource is reverted first, as at a downgrade."""
+    earlier, now = goal.earlier_claim, goal.records[-1].entry.attributes or {}
+    has_other_type = goal.state is not None and now.get("type", goal.state.get("type")) != goal.state.get("type")
+    return earlier is None or has_other_type or goal.key.kind == "package"
+
+
+def _is_rewritten(goal: Goal) -> bool:
+    """Whether the runs have changed all that is in a file or directory."""
+    is_recursive = any("recursive" in each for each in goal.undo_data)
+    is_whole = goal.state is None or is_recursive or not goal.altered.isdisjoint(("content", "type", "target"))
+    return kind_of(goal.key.kind).is_tree or (goal.key.kind == "path" and is_whole)
+
+
+def _is_rebuilt(goal: Goal) -> bool:
+    """Whether the runs have put something in the place of a directory. That goes, and the tasks make the directory."""
+    now = goal.records[-1].entry.attributes
+    was_removed = any(each.change is Change.REMOVE for each in goal.records)
+    return (
+        was_removed
+        and (goal.state or {}).get("type") == "directory"
+        and now is not None
+        and now.get("type") != "directory"
+    )
+
+
+def _undoable(changes: NetChanges) -> list[ChangeRecord]:
+    """Return the records of `changes`, without those of the directories that no undo brings back."""
+    omitted: set[int] = set()
+    for goal in filter(_is_rebuilt, changes.goals.values()):
+        last_removal = max(number for number, each in enumerate(goal.records) if each.change is Change.REMOVE)
+        omitted.update(map(id, goal.records[: last_removal + 1]))
+    return [each for each in changes.records if id(each) not in omitted]
+
+
+def _unsure(step: Step) -> Step:
+    """Return `step`, without relying on the state of its service. A bad release may have left that in a crash loop."""
+    if step.settled and any(resource.id.kind == "service" for resource in step.managed):
+        return replace(step, settled=False, reason="the state of the service during the rollback")
+    return step
+
+
+def _has_protection_rule(entry: LedgerEntry) -> bool:
+    return any(RULE in claim.lifecycle for claim in entry.claims)

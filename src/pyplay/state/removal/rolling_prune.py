@@ -1,0 +1,105 @@
+"""Decide when a prune makes the removals of a rolling play, so that a host is restarted only while it is drained.
+
+Where that is safe, a host's orphans go in its own batch, just before the play runs its handlers (see
+`apply.controller.removals`). The others go after all plays, and their handlers stay pending until the next
+apply.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.addresses import Address
+from pyplay.state.plan.model.removals import by_machine
+from pyplay.state.plan.model.steps import CONTROLLER, Verdict
+from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.execute.notifying import read_by_handlers
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator, Sequence
+
+    from pyplay.state.plan.model.removals import Removal
+    from pyplay.state.plan.model.steps import Plan
+    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.state.removal.orphans.trace import Trace
+
+IN_USE_UNTIL_RESTART = ("user", "group", "mount")
+_MAY_RESTART = ("package", "service")
+
+
+def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Sequence[Removal]) -> list[Removal]:
+    """Return the probed `removals` of a prune, with their `rolling_play` or their `pending` handlers."""
+    if not trace.rolling_plays:
+        return list(removals)
+    late = read_by_handlers(removals)
+    safe_plays = {host: _safe_play(plan, trace, host) for host in {removal.claim.host for removal in removals}}
+
+    def may_go_in_batch(removal: Removal) -> bool:
+        host, play = removal.claim.host, safe_plays[removal.claim.host]
+        is_own = removal.key.scope in (host, CONTROLLER) and all(claim.host == host for claim in removal.claims)
+        handler_plays = {handler_play for _, handler_play, _ in removal.notifications.handlers}
+        is_of_play = handler_plays == {play} if handler_plays else Address(removal.claim.address).is_inside(play)
+        must_wait = removal.key in late or removal.probe.may_lock_out or removal.key.kind in IN_USE_UNTIL_RESTART
+        return bool(play) and is_own and is_of_play and not (must_wait or remover.is_replicated(removal))
+
+    candidates = reversible(removals, may_go_in_batch)
+    restarting = {
+        each.claim.host for each in candidates if each.notifications.handlers or each.key.kind in _MAY_RESTART
+    }
+    in_batch = {each.key for each in candidates if each.claim.host in restarting}
+    return [
+        replace(removal, rolling_play=safe_plays[removal.claim.host])
+        if removal.key in in_batch
+        else with_pending(removal, trace.rolling_plays)
+        for removal in removals
+    ]
+
+
+def with_pending(removal: Removal, rolling_plays: Collection[str]) -> Removal:
+    """Return `removal`, whose handlers stay pending if they are in one of `rolling_plays`."""
+    pending = tuple(dict.fromkeys(name for _, play, name in removal.notifications.handlers if play in rolling_plays))
+    return removal.with_notifications(pending=pending)
+
+
+def _safe_play(plan: Plan, trace: Trace, host: str) -> str:
+    """Return the last rolling play of `host`, if its orphans can go before the `post_tasks`. Otherwise return ""."""
+    plays = plan.hosts[host].plays if host in plan.hosts else ()
+    play = next((play for play in reversed(plays) if play in trace.rolling_plays), "")
+    if not play or (host, play) in trace.flushed_early:  # by then, the host may be back in service
+        return ""
+    later = tuple(Address(address).prefix for address in plays[plays.index(play) + 1 :])
+    for step in plan.hosts[host].steps:
+        is_idle = step.verdict is Verdict.NONE and not step.may_write
+        if step.address.startswith(later) and not (is_idle or step.action.endswith(".gather_facts")):
+            return ""  # it may still need an orphan, or create what takes its place
+    return play
+
+
+def reversible(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool] = lambda _: True) -> list[Removal]:
+    """Return the allowed `removals` that change a host, that an undo rolls back whole, and that wait for no other."""
+    keys = {removal.key for removal in _unblocked(removals, is_allowed)}
+    return [removal for removal in removals if removal.key in keys]
+
+
+def _unblocked(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool]) -> Iterator[Removal]:
+    for group in by_machine(removal for removal in removals if removal.changes).values():
+        # No undo restores a `loss` or a directory's `contents`, or rolls back the actions `before` and `after`.
+        lossy = {each.key for each in group if each.loss or each.probe.contents or each.before or each.after}
+        excluded = lossy.union(each.key for each in group if not is_allowed(each))
+        graph = Graph(group)
+        for removal in group:
+            if removal.key in excluded:
+                graph.hold_up(removal)  # a directory cannot go before such a file
+        yield from (removal for removal in group if removal.key not in excluded and not graph.waits_for(removal))
+
+
+def rolling_notes(removals: Sequence[Removal]) -> Iterator[str]:
+    """Yield the plan's notes on when the `removals` of rolling plays are made."""
+    if any(removal.rolling_play for removal in removals):
+        yield "In a rolling play, each host is pruned in its own batch, before its handlers and post_tasks."
+    if any(removal.notifications.pending for removal in removals):
+        yield (
+            "Some orphans of a rolling play are removed only after all plays, when their hosts are back in service. "
+            "Their handlers remain pending; apply again to run them in the play's batches."
+        )

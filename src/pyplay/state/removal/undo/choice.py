@@ -1,0 +1,153 @@
+"""Find the run that `pyplay undo` is to roll back, and refuse one that it cannot."""
+
+from __future__ import annotations
+
+import os
+from contextlib import closing
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.history.queries import later_changes
+from pyplay.ledger.location import is_other_project, root_of
+from pyplay.ledger.model import ACTION
+from pyplay.ledger.moves import apply_moves
+from pyplay.ledger.projects import other_projects
+from pyplay.ledger.runs import RunRecord, moves_since, read_run, read_runs
+from pyplay.report.shown import join_names
+from pyplay.run.opening import open_quietly
+from pyplay.run.request import RunRequest
+from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
+from pyplay.state.removal.undo.undoing import changes_among
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Sequence
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+    from pyplay.run.request import Caller
+
+
+_LIST_HINT = "specify a run ID; `pyplay runs applied` lists them"
+
+
+def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[RunRecord, str]:
+    """Return the run that `name` selects, and what its stack is called now. Raises OptionsError unless there is one.
+
+    With `skips_undos`, `last` is the newest run that is no undo.
+    """
+    runs = [run for run in read_runs(ledger) if not (skips_undos and name == "last" and run.operation == "undo")]
+    if name == "last" and runs:  # repeating the command finishes an undo that was cut short
+        name = runs[-1].partly_undoes or name
+    matching = _last_run(runs) if name == "last" else [run for run in runs if run.has_name(name)]
+    if len(names := {run.stands_for for run in matching}) == 1:  # a prune stands for its apply
+        run = read_run(ledger, names.pop())
+        return run, apply_moves(run.stack, "stack", moves_since(ledger, run.name))
+    if newest := ", ".join(run.name for run in reversed((matching or _with_changes(runs))[-5:])):
+        hint = f"the most recent runs are {newest}"
+    else:
+        hint = "only `pyplay apply` records runs by default; check --workspace"
+    message = f"the ledger has {'several runs' if matching else 'no run'} '{name}'"
+    raise OptionsError.of("unknown-run", message, help=hint)
+
+
+def playbooks_of_run(name: str, request: RunRequest, caller: Caller) -> list[str]:
+    """Return the playbooks after which the stack of the run `name` is called. Raises AuthorError."""
+    project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that nothing is asked for twice
+    with closing(open_ledger(project)) as ledger:
+        _, stack = find_run(ledger, name)
+    paths = [root_of(project.settings, request) / part for part in stack.split("+")]
+    if not all(path.is_file() for path in paths):
+        hint = f"add the playbook's path: pyplay undo {name} PLAYBOOK, with the same options"
+        raise OptionsError.of("missing-file", f"the playbook of the stack {stack} is not known", help=hint)
+    return list(map(os.path.relpath, paths))
+
+
+def _last_run(runs: Sequence[RunRecord]) -> Sequence[RunRecord]:
+    """Return the run that `last` stands for, if any. Before 0.5, the prune of a replacement did not name its apply."""
+    return runs[-2:-1] if len(runs) > 1 and runs[-2].replaced and runs[-1].operation == "prune" else runs[-1:]
+
+
+def _with_changes(runs: Sequence[RunRecord]) -> list[RunRecord]:
+    """Return the runs that are worth suggesting: they may have changed something, and have a record of it."""
+    names = {run.stands_for for run in runs if run.has_records and run.may_have_changed}
+    return [run for run in runs if run.name in names]
+
+
+def advice_to_undo_another(ledger: Ledger, run: RunRecord) -> str:
+    """Return advice that names the last run whose changes are not undone, or "" if that is `run` or there is none."""
+    candidates = [other for other in _with_changes(read_runs(ledger)) if not other.undone]
+    candidates = [other for other in candidates if other.stack == run.stack] or candidates
+    if not candidates or candidates[-1].name == run.name:
+        return ""
+    return f"to undo another run, specify its ID; the latest with changes is {candidates[-1].name}"
+
+
+def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
+    """Yield a note if `run` has followed a run that did not finish, and whose changes this undo leaves."""
+    earlier = [each for each in read_runs(ledger) if each.name < run.name and each.stack == run.stack]
+    if earlier and not earlier[-1].ended and (name := earlier[-1].records_as):
+        yield f"The previous run was interrupted. To restore what it removed, undo {name} next."
+    elif earlier and earlier[-1].unfinished and earlier[-1].may_have_changed and not earlier[-1].undone:
+        name = earlier[-1].name
+        yield f"The previous run did not finish, and its changes remain. To roll them back, undo {name} next."
+
+
+def unrecorded_after(ledger: Ledger, run: RunRecord, hosts: Collection[str]) -> Iterator[str]:
+    """Yield a note if the history has a later change of `hosts` that the ledger lacks, such as that of a plain run."""
+    recorded = {each.name for each in read_runs(ledger)}
+    later = {host: name for host, name in (later_changes(run.name, hosts) or {}).items() if name not in recorded}
+    if later:
+        yield (
+            f"The later run {max(later.values())} also changed {join_names(sorted(later))}. "
+            "That run is not in the ledger, so it is not undone."
+        )
+
+
+def check_own_run(project: Project, ledger: Ledger, run: RunRecord, stack: str) -> None:
+    """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project or playbook."""
+    settings = project.settings
+    if run.project is None:  # go by who else uses the stack in a shared ledger
+        others = other_projects(ledger, stack, project_of(project)) if settings.ledger_url else ()
+    else:
+        others = [run.project] if is_other_project(settings, project.request, run.project, run.directory) else []
+    if others:
+        where = "" if settings.ledger_url else f" (in {run.directory})"
+        message = f"the last run belongs to another project, {others[-1]}{where}"
+        raise OptionsError.of("other-project", message, help=_LIST_HINT)
+    named = stack_of(project) if project.request.playbooks else stack
+    if set(named.split("+")).isdisjoint(stack.split("+")) and ledger.scopes(named):
+        raise OptionsError.of("other-project", f"the last run belongs to {stack}, not to {named}", help=_LIST_HINT)
+
+
+def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecord:
+    """Return the run `name`. Raises OptionsError if it cannot be undone, or `is_last` and has changed nothing.
+
+    If the last run cannot be undone, that is an error. Taking an earlier one would revert what the user did not mean.
+    """
+    run = read_run(ledger, name)
+    if not run.has_records:
+        message = (
+            f"run {name} cannot be undone: it is itself {'an' if run.operation == 'undo' else 'a'} {run.operation}"
+        )
+        hint = (
+            "to get back what this run removed, apply the playbook that created it; "
+            "to undo an earlier run instead, choose one from `pyplay runs applied`"
+        )
+    elif run.purged:
+        message = f"run {name} cannot be undone: `pyplay ledger purge` has deleted its undo data"
+        hint = "apply the previous version of the playbook"
+    elif run.trimmed:
+        message = f"run {name} cannot be undone: its undo data has expired"
+        hint = "use `pyplay rollback`, or apply the previous version; `undo_runs` sets how many runs can be undone"
+    elif run.replaced:
+        message = f"run {name} cannot be undone: the resources that it replaced no longer exist"
+        hint = "use `pyplay rollback`, or apply the previous version of the playbook"
+    elif is_last and not run.may_have_changed and not changes_among(records := list(ledger.changes(name))):
+        message, hint = f"the last run, {name}, changed no resource; commands and handlers cannot be undone", ""
+        if tasks := [each.entry.claims[0].shown_name for each in records if each.entry.key.kind == ACTION]:
+            message += f": {join_names([*dict.fromkeys(tasks)])}"
+    else:
+        return run
+    if is_last and (run.operation == "prune" or run.has_records) and (advice := advice_to_undo_another(ledger, run)):
+        hint = f"{hint}; {advice}" if hint else advice
+    raise OptionsError.of("unknown-run", message, help=hint or _LIST_HINT)

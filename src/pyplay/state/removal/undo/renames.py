@@ -1,0 +1,45 @@
+"""Find the addresses that the tasks of a run had before it.
+
+If a command has loaded a task's change, as under `when: rules is changed`, the undo leaves a load: the next apply
+reports that task as changed. That may well be an apply of the earlier project, where the task has another address.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim
+    from pyplay.state.plan.model.removals import Removal
+
+
+def earlier_addresses(
+    run: str, removals: Sequence[Removal], claims_before: Callable[[Removal], Sequence[Claim]]
+) -> dict[str, set[str]]:
+    """Return the earlier addresses of each task that `run` has renamed or moved, by its new address.
+
+    Those are the addresses of the claims that its resource had before. If the resource is new, too, they are those of
+    the tasks with the same name whose resources `run` has pruned.
+    """
+    pruned: defaultdict[str, set[str]] = defaultdict(set)  # the addresses, by the task's name
+    for removal in removals:
+        if removal.returns and removal.claim.run != run and removal.claim.name:
+            pruned[removal.claim.name].add(removal.claim.address)
+    earlier: defaultdict[str, set[str]] = defaultdict(set)
+    for removal in removals:
+        addresses = {claim.address for claim in claims_before(removal)}
+        for claim in removal.claims:
+            if claim.run == run and claim.address not in addresses:
+                earlier[claim.address] |= addresses or pruned[claim.name]
+    return earlier
+
+
+def also_claimed_at(removal: Removal, earlier: Mapping[str, set[str]]) -> Removal:
+    """Return `removal` with a copy of each claim under the `earlier` addresses of its task."""
+    copies = (replace(claim, address=old) for claim in removal.claims for old in sorted(earlier.get(claim.address, ())))
+    return replace(removal, claims=(*removal.claims, *copies))

@@ -1,0 +1,171 @@
+"""Correct what an undo takes for a file's former state, if an earlier task of the run has written a whole tree.
+
+A task that unpacks an archive, clones a repository or sets `recurse` saves nothing about the single files. Say that it
+unpacks a new release over `app.conf`, and that a `lineinfile` then sets the port again. The ledger has the line that
+`lineinfile` has found, but that is only the release's default, and not what the host had before the run.
+
+`without_false_returns` keeps an undo from reporting a pruned archive as back while some of its files are not.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
+from pyplay.ledger.model import ACTION, Ownership
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Change, text_digest
+from pyplay.state.plan.model.removals import Disposition, Removal
+from pyplay.state.removal.common.needs import is_within
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Sequence
+
+    from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+
+
+def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[ChangeRecord]:
+    """Return a run's `changes`, without a former state for the paths that it has cloned and then deleted again.
+
+    If a run clones a repository and deletes its `docs/`, an undo must not bring `docs/` back.
+    """
+    records = list(changes)
+    clones = defaultdict[str, dict[str, bool]](dict)  # by scope and path: whether the directory itself is new
+    inside = defaultdict[str, list[int]](list)  # by scope: the indexes of the changes to cloned paths
+    for index, record in enumerate(records):
+        scope, kind, path = record.entry.key
+        if kind == "checkout" and record.before is None:
+            former_directory = json.loads(ledger.content(record.kept) or "{}").get("directory")
+            if former_directory != "used":  # it held no files before the clone
+                clones[scope][path] = former_directory is None
+        elif kind == "path":
+            is_cloned = clones[scope].get(path) or any(path.startswith(top + "/") for top in clones[scope])
+            if is_cloned:
+                inside[scope].append(index)
+            if record.change is Change.REMOVE and (record.before or {}).get("type") == "directory":
+                for earlier in inside[scope]:
+                    records[earlier] = _gone_with(records[earlier], path)
+    return records
+
+
+def _gone_with(record: ChangeRecord, directory: str) -> ChangeRecord:
+    """If the path of `record` is in the deleted `directory`, return it as absent both before and after the run."""
+    if not is_within(record.entry.key.identity, directory):
+        return record
+    return replace(record, before=None, kept="", entry=replace(record.entry, attributes=None))
+
+
+def overwritten_settings(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[tuple[Key, LedgerEntry]]:
+    """Return the resources that a run has overwritten with a tree and then set again, each with that tree.
+
+    Reverting the second change would leave, say, the default settings of a release, which the host has never run with.
+    If that is so for one setting, all of them in the tree's files count, also those that are new.
+    """
+    trees = defaultdict[str, list["ChangeRecord"]](list)  # by scope
+    settings: list[tuple[Key, LedgerEntry]] = []
+    have_overwritten: set[Key] = set()  # the trees
+    for record in changes:
+        key = record.entry.key
+        if _may_be_setting(record):
+            for tree in trees[key.scope]:
+                if _has_written(ledger, tree, record.entry):
+                    settings.append((key, tree.entry))
+                    if _was_not_as_recorded(record):
+                        have_overwritten.add(tree.entry.key)
+        if record.change is Change.UPDATE and not record.is_removal and _saves_no_files(ledger, record):
+            trees[key.scope].append(record)
+    return [(key, tree) for key, tree in settings if tree.key in have_overwritten]
+
+
+def _may_be_setting(record: ChangeRecord) -> bool:
+    """Whether a task has changed something by name, other than by adding a new path."""
+    if record.is_removal or record.entry.key.kind == ACTION or record.entry.claims[0].implied:
+        return False
+    is_new_path = record.entry.key.kind == "path" and record.before is None and record.previous is None
+    return not is_new_path
+
+
+def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool:
+    """Whether `tree` has written the file of `entry`.
+
+    Its undo data may list the files that it has overwritten. Otherwise any file in its directory counts, apart from
+    those that another task has created.
+    """
+    file = entry.key.id.file
+    if (entry.attributes or {}).get("type") == "directory":  # a tree sets owner and mode of those that it finds, too
+        return is_within(file, tree.entry.key.id.file)
+    if overwritten := json.loads(ledger.content(tree.kept) or "{}").get("overwritten"):
+        return text_digest(file)[:12] in str(overwritten)
+    is_added = entry.key.kind == "path" and entry.ownership is Ownership.OWNED
+    return is_within(file, tree.entry.key.id.file) and not is_added
+
+
+def _was_not_as_recorded(record: ChangeRecord) -> bool:
+    """Whether the task of `record` has found its resource in another state than the ledger had for it."""
+    if record.previous is None:
+        return False
+    recorded = record.previous.attributes
+    found = record.before
+    if recorded is None or found is None:
+        return recorded is not found
+    return any(recorded.get(name, value) != value for name, value in found.items())
+
+
+def _saves_no_files(ledger: Ledger, update: ChangeRecord) -> bool:
+    """Whether `update` has overwritten files without saving their former content."""
+    was_modified = update.entry.key.kind == "checkout" and bool((update.before or {}).get("modified"))
+    return was_modified or kind_of(update.entry.key.kind).saves_nothing or _is_recursive(ledger, update, "copy")
+
+
+def _is_recursive(ledger: Ledger, record: ChangeRecord, module: str) -> bool:
+    """Whether `module` has changed a directory together with what it holds."""
+    if (record.before or {}).get("type") != "directory" or short_name(record.entry.claims[0].module) != module:
+        return False
+    return "recursive" in json.loads(ledger.content(record.kept) or "{}")
+
+
+def without_false_returns(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals` so that a pruned archive counts as back only if its files are. Otherwise only its entry returns.
+
+    An undo unpacks nothing. It brings back the files that the prune has deleted, but not those of the old release
+    which the new one has overwritten.
+    """
+    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
+    newer_trees = [each.key for each in kept if kind_of(each.key.kind).is_tree]
+    with_lost_files = {each.claim.claimant for each in kept if each.returns}
+
+    def is_back(archive: Removal) -> bool:
+        top = archive.key.id.file
+        others = (tree.id.file for tree in newer_trees if tree.scope == archive.key.scope)
+        is_overwritten = any(is_within(top, other) or is_within(other, top) for other in others)
+        return not is_overwritten and archive.claim.claimant not in with_lost_files
+
+    for removal in removals:
+        if removal.key.kind == "archive" and removal.returns and removal.changes and not is_back(removal):
+            yield replace(removal, disposition=Disposition.RELEASE, gone=True)
+        else:
+            yield removal
+
+
+def with_states_before_recurse(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[ChangeRecord]:
+    """Yield a run's `changes`, with a corrected former state for the paths below a `file` task with `recurse`.
+
+    A later task finds there the owner and mode that `recurse` has just set. The ledger's entry has the earlier ones.
+    """
+    trees = defaultdict[str, list["LedgerEntry"]](list)  # by scope
+    for record in changes:
+        scope, kind, path = record.entry.key
+        recorded = record.previous.attributes if record.previous and kind == "path" else None
+        above = (tree for tree in trees[scope] if is_within(path, tree.key.identity))
+        names = {name for tree in above for name in tree.claims[0].watched} & {"owner", "group", "mode"}
+        if names and recorded and record.before:
+            former = {name: recorded[name] for name in names.intersection(recorded, record.before)}
+            yield replace(record, before={**record.before, **former})
+        else:
+            yield record
+        if _is_recursive(ledger, record, "file"):
+            trees[scope].append(record.entry)

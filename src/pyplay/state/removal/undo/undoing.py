@@ -1,0 +1,501 @@
+"""Work out the removals that undo the changes of one run.
+
+The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
+removed or pruned is restored. If the run has only found a resource as wanted, its claim is dropped, since the
+resource may have come with one of the changes.
+
+The rules in `undo_blockers` say which changes stay. The run's actions, such as `command` tasks, cannot be undone, and
+are listed. `RunUndo.entry_after_undo` says what each ledger entry becomes afterwards.
+
+The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from itertools import dropwhile
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Observation, Ownership
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes, Change
+from pyplay.ledger.resources.undo import UndoRule
+from pyplay.state.plan.model.removals import Disposition, Removal
+from pyplay.state.removal.common.dispositions import (
+    Rules,
+    keep_needed,
+    keeps_its_dependencies,
+    own_disposition,
+)
+from pyplay.state.removal.common.needs import needs_of, new_service_state
+from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.retention import attached_to
+from pyplay.state.removal.common.undo_data import undo_data_of
+from pyplay.state.removal.undo.former_claims import FormerClaims
+from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals, listing, task_of
+from pyplay.state.removal.undo.trees import (
+    overwritten_settings,
+    with_states_before_recurse,
+    without_false_returns,
+    without_states_from_clones,
+)
+from pyplay.state.removal.undo.undo_blockers import (
+    AFTER_PROBE,
+    BEFORE_PROBE,
+    HOST_ANSWERS,
+    RunFacts,
+    is_by_product,
+    kept_by,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim
+    from pyplay.ledger.store.sql import Ledger
+
+
+class RunUndo:
+    """Plans how to undo the changes of one run.
+
+    The attribute `scopes` holds the changes by scope, and then by resource.
+    """
+
+    is_whole_run = True
+
+    def __init__(self, ledger: Ledger, run: str, changes: Iterable[ChangeRecord]) -> None:
+        self._ledger = ledger
+        self._run = run
+        self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
+        self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
+        self._former = FormerClaims(run)
+        # The files that changed while tasks ran, by scope and task, and those of them that this undo restores.
+        self._observed: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)
+        self._restored_files: dict[Key, Key] = {}  # the resource for which each file stands
+        records: list[ChangeRecord] = []
+        for record in changes:
+            if record.observation:
+                self._observed[record.entry.key.scope, *task_of(_claim_of(record))].append(record)
+            else:
+                records.append(record)
+        for record in records:
+            if record.is_of_claims:  # the run has altered or ended claims, but has not changed the resource
+                self._former.add(record)
+        changes = (record for record in records if not record.is_of_claims)
+        changes = with_states_before_recurse(ledger, changes)
+        changes = without_states_from_clones(ledger, changes)
+        self._facts = RunFacts(ledger=ledger, name=run, overwritten=dict(overwritten_settings(ledger, changes)))
+        for record in changes:
+            key = record.entry.key
+            in_scope = self.scopes[key.scope]
+            if key.kind == ACTION:
+                self._add_action(record.entry, in_scope)
+            else:
+                in_scope[key].append(record)
+                self._note_change(record)
+                if key.kind == "service" and _has_started_again(in_scope[key]):
+                    self._add_restart(key.scope, _claim_of(record))
+        self._add_actions_for_files()
+
+    def _add_actions_for_files(self) -> None:
+        """List the tasks during which files changed, and that have no other record. An undo runs handlers again."""
+        recorded = {(scope, *task_of(claim)) for scope in self.scopes for claim in self.claims_in(scope)}
+        for task, records in self._observed.items():
+            claim = _claim_of(records[0])
+            if task not in recorded and not claim.handler:
+                key = Key(task[0], ACTION, short_name(claim.action))
+                self._add_action(LedgerEntry(key=key, claims=(claim,)), self.scopes[key.scope])
+
+    def with_observed_files(self, removals: Iterable[Removal]) -> Iterator[Removal]:
+        """Yield `removals`. The first of each task that is not undone names the files that changed while it ran."""
+        unlisted = dict(self._observed)
+        for removal in removals:
+            is_left = removal.disposition is Disposition.KEEP and removal.key not in self._restored_files
+            records = unlisted.pop((removal.key.scope, *task_of(removal.claim)), None) if is_left else None
+            yield removal.with_advice(evidence=listing(records)) if records else removal
+
+    def blocking(self, removals: Iterable[Removal]) -> tuple[Removal, ...]:
+        """Return those of `removals` because of which none may be carried out."""
+        del removals
+        return ()
+
+    def notes(self, shown: Sequence[Removal]) -> Iterator[str]:
+        """Yield how to restore the files that `shown` lists."""
+        listed = (self._observed.get((each.key.scope, *task_of(each.claim))) for each in shown if each.advice.evidence)
+        if any(records and not changed_database(records) for records in listed):
+            yield f"To restore the files of one task: pyplay undo {self._run} {RESTORE_FILES_OPTION} 'TASK NAME'"
+
+    def _note_change(self, record: ChangeRecord) -> None:
+        """Note for the rules who has changed the resource of `record`."""
+        if record.change is Change.NONE:
+            return
+        key = record.entry.key
+        self._facts.stacks.setdefault(key, _claim_of(record).stack)
+        if record.is_removal:
+            self._facts.pruned.add(key)
+        else:
+            self._facts.pruned.discard(key)
+
+    def _add_restart(self, scope: str, claim: Claim) -> None:
+        """Note that the service of `claim` needs a restart after the undo, as if a task of the run had restarted it."""
+        key = Key(scope, ACTION, short_name(claim.action))
+        attributes = {"reported": True, "restarts": True}
+        self._add_action(LedgerEntry(key=key, attributes=attributes, claims=(claim,)), {})
+
+    def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
+        """Note `action`, and which of the `earlier` changes it may need: those at or below a path that it names.
+
+        A `command` task that reports no change may be a mere test of a file. So of the paths that it names, only the
+        directories that this run has made count.
+        """
+        removal = _removal_for_action(action)
+        tasks = self._actions[action.key.scope]
+        is_reported = has_reported_change(removal)
+        if is_reported or removal.claim.claimant not in tasks:
+            tasks[removal.claim.claimant] = removal
+        is_command = traits_of(removal.claim.action).runs_command
+        if is_command and is_reported:
+            self._facts.before_command.update(earlier)
+        named = set(action.needs)  # the paths that its task names
+        if not named or not (is_reported or is_command):
+            return
+        if not is_reported:
+            named &= {key.id for key, records in earlier.items() if _has_made_directory(records[0])}
+            if not named:
+                return
+        for key in earlier:
+            if key.id in named or not named.isdisjoint(needs_of(key.id, ())):
+                self._facts.named_by_actions[key] = action
+
+    def claims_in(self, scope: str) -> list[Claim]:
+        """Return the claims of the tasks that have made the changes, or whose resources were removed."""
+        claims = [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
+        return claims + [action.claim for action in self._actions[scope].values()]
+
+    def claims_of_changes(self) -> Iterator[Claim]:
+        """Yield the claims of the changes that an undo could revert on a host. Actions have none."""
+        for in_scope in self.scopes.values():
+            for records in in_scope.values():
+                yield from map(_claim_of, changes_among(records))
+
+    def claims_to_lock(self, scope: str) -> list[Claim]:
+        """Like `claims_in`. In a scope without changes, return the claims that the run has added, altered or ended."""
+        if claims := self.claims_in(scope):
+            return claims
+        return [claim for removal in self._releases(scope, self._ledger.entries(scope)) for claim in removal.claims]
+
+    def actions_in(self, scope: str) -> list[Removal]:
+        """Return the actions of a scope, as removals that keep everything as it is."""
+        return list(self._actions[scope].values())
+
+    def claims_before_commands(self) -> list[Claim]:
+        """Return the claims of the changes that a task such as `command` or `shell` has followed."""
+        return [_claim_of(change) for key in self._facts.before_command for change in self.scopes[key.scope][key]]
+
+    def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
+        """Return the removals of a scope, in order. Changes that were already undone are skipped."""
+        removals = {
+            key: self._removal(entries.get(key), records, rules, with_data=with_data)
+            for key, records in self.scopes[scope].items()
+            if self._is_due(entries.get(key), records)
+        }
+        removals |= kept_by(BEFORE_PROBE, removals, self._facts)
+        forgotten = [each.entry for each in removals.values() if each.disposition is Disposition.FORGET]
+        by_id = {key.id: removal for key, removal in removals.items()}
+        removals |= {each.key: each for each in attached_to(by_id, forgotten, rules)}  # the grants of a new role
+        for key, removal in removals.items():
+            if removal.disposition is Disposition.RELEASE:  # only its entry is left to set back
+                removals[key] = replace(removal, gone=True)
+        # A secret name that cannot be decrypted differs between records, so the lookup above misses it. Its
+        # placeholder, the alias, does not differ. Such a resource is listed as kept.
+        changed_entries = (records[0].entry for records in self.scopes[scope].values())
+        aliases = {entry.alias for entry in changed_entries if not entry.is_named}
+        for entry in entries.values():
+            if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
+                removals[entry.key] = own_disposition(entry, entry.last_claims, rules, with_data=with_data)
+        removals = self._files_of_described_modules(removals) | removals
+        staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
+        keep_needed(removals, staying)
+        ordered = Graph(reversed(removals.values())).sorted()
+        # A service that starts before the last file is reverted runs with that file's old content.
+        backwards = reversed(ordered)
+        up_to_last_file = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), backwards)
+        for removal in up_to_last_file:
+            if new_service_state(removal) == "started":
+                self._add_restart(scope, removal.claim)
+        return [*ordered, *self._releases(scope, entries)]
+
+    def _files_of_described_modules(self, removals: Mapping[Key, Removal]) -> dict[Key, Removal]:
+        """Return the removals of the files that are the whole effect of the resources of `removals`."""
+        files: dict[Key, Removal] = {}
+        for removal in removals.values() if self._observed else ():
+            is_protected = any(claim.lifecycle.get("prevent_destroy") for claim in removal.claims)
+            if removal.entry.run != self._run or removal.sealed or removal.has_destroy_false or is_protected:
+                continue
+            claims = list(map(_claim_of, self.scopes[removal.key.scope].get(removal.key, ())))
+            claimants = {claim.claimant for claim in claims}
+            tasks = dict.fromkeys((removal.key.scope, *task_of(claim)) for claim in claims)
+            records = (record for task in tasks for record in self._observed.get(task, ()))
+            own = (each for each in records if _claim_of(each).claimant in claimants)
+            for file in file_removals(each for each in own if each.observation is Observation.WHOLE_EFFECT):
+                if file.key not in removals:
+                    files[file.key] = file
+                    self._restored_files[file.key] = removal.key
+        return files
+
+    def _releases(self, scope: str, entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
+        """Return the removals that set back the claims on the resources which the run has not changed."""
+        releases = (self._former.release(entry) for key, entry in entries.items() if key not in self.scopes[scope])
+        return [removal for removal in releases if removal]
+
+    def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
+        """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
+        last = records[-1]
+        previous = records[0].previous
+        if not last.is_removal:
+            return current is not None and current.run >= self._run
+        # The run has pruned or destroyed the resource.
+        if current is None or not current.claims:  # no task has claimed it since, and no undo has restored its claims
+            return True
+        if not changes_among(records):  # only claims were dropped, and it has claims again
+            return False
+        is_confirmed = last.change is Change.NONE  # otherwise only the host knows whether the removal was made
+        is_back = is_confirmed and previous is not None and _version_of(current) == _version_of(previous)
+        return not is_back
+
+    def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
+        """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
+        if removal is not None:
+            return removal.disposition is Disposition.KEEP or keeps_its_dependencies(removal)
+        is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
+        return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
+
+    def _removal(
+        self, current: LedgerEntry | None, records: list[ChangeRecord], rules: Rules, *, with_data: bool
+    ) -> Removal:
+        """Return the removal that restores one resource to its state before the first change in `records`."""
+        if records[-1].is_removal and (current is None or current.run <= self._run):
+            # A prune or destroy has saved what the host had at that time, so no earlier undo data is needed.
+            current = replace(records[-1].previous or records[-1].entry, run=self._run, kept="")
+        current = current or records[-1].entry
+        changes = changes_among(records)
+        if not changes:  # the run has only dropped claims, which come back without a call to the host
+            return Removal(
+                entry=current, claims=current.claims, disposition=Disposition.RELEASE, gone=True, returns=True
+            )
+        first = changes[0]
+        last = changes[-1]
+        was_created = first.before is None
+        # Decide as if this run were the only one that had ever touched the resource.
+        ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
+        entry = replace(current, ownership=ownership, original=first.before, attributes=self._state_after(last))
+        claims = (*first.entry.claims, *current.claims)
+        removal = own_disposition(entry, claims, rules, with_data=with_data, undone=current)
+        undo_data_digests = tuple(record.kept for record in records if record.kept)
+        returns = not was_created and (last.is_removal or entry.attributes is None)
+        found = first.before if "content" in (first.before or ()) and entry.key.kind == "path" else None
+        removal = replace(removal, found=found, kept=undo_data_digests, returns=returns, remains=False)
+        if not removal.sealed:  # `sealed`: what would revert it is encrypted with another key
+            removal = self._with_saved_data(removal)
+        if was_created and entry.attributes is None:  # the run has removed it again
+            return replace(removal, disposition=Disposition.RELEASE)
+        return removal
+
+    def _state_after(self, change: ChangeRecord) -> Attributes | None:
+        """Return how `change` has left its resource.
+
+        The entry lacks a `chown` by hand if no task manages the owner. So an attribute that the change has not altered
+        is taken from what its task has found.
+        """
+        recorded = change.entry.attributes
+        found = change.before
+        if change.is_removal or recorded is None or found is None:
+            return recorded
+        altered = json.loads(self._ledger.content(change.kept) or "{}").get("altered", recorded)
+        names = {"owner", "group", "mode"} if change.entry.key.kind == "path" else set(found)
+        untouched = names.intersection(found, recorded).difference(altered)
+        return {**recorded, **{name: found[name] for name in untouched}}
+
+    def _with_saved_data(self, removal: Removal) -> Removal:
+        """Return `removal`, extended to restore what the run has saved. A prune or destroy cannot use that."""
+        rule = removal.rule
+        kind = kind_of(removal.key.kind)
+        former = removal.entry.original
+        undo_data = undo_data_of(self._ledger, removal)
+        if kind.saved and not isinstance(rule.restore, bool):
+            removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
+        if "file" in undo_data and not removal.has_destroy_false:  # the edits of a third-party module
+            removal = replace(removal, rule=UndoRule(remove=True, restore=True))
+        elif not removal.returns:  # what `own_disposition` has decided stands
+            return removal
+        disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
+        return replace(removal, disposition=disposition, former=former, reason="")
+
+    def completed(
+        self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
+    ) -> list[Removal]:
+        """Return the `probed` removals as they are shown and carried out. `read` reads resources on their hosts."""
+        removals = {removal.key: self._as_shown(removal) for removal in probed}
+        for file, resource in self._restored_files.items():
+            if file in removals and (removals[file].changes or removals[file].gone):  # that undoes the resource
+                removals[resource] = replace(removals[resource], disposition=Disposition.RELEASE, reason="", gone=True)
+        removals |= kept_by(HOST_ANSWERS, removals, self._facts)
+        removals = {removal.key: removal for removal in _without_losses_in_checkouts([*removals.values()])}
+        copies = (each for key, each in removals.items() if each.changes and key in self._facts.before_command)
+        sources = {source: each.claim for each in copies if (source := self._facts.source_of(each))}
+        found = _read_through_links(read, sources, avoided=removals)
+        facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]), sources=found)
+        kept = kept_by(AFTER_PROBE, removals, facts)
+        removals |= kept
+        keep_needed(removals, [removal.entry for removal in kept.values()])
+        return list(without_false_returns([*removals.values()]))
+
+    def _as_shown(self, removal: Removal) -> Removal:
+        """Return `removal` with what its change has destroyed for good."""
+        removal = replace(removal, loss="", remains=False)  # no undo can be undone
+        if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so the resource is back already
+            return replace(removal, disposition=Disposition.RELEASE)
+        had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
+        is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
+        if is_restored and (loss := undo_data_of(self._ledger, removal).get("loss")):
+            return replace(removal, reason=f"cannot be undone: {loss}", gone=False)
+        return removal
+
+    def claims_before(self, removal: Removal) -> Sequence[Claim]:
+        """Return the claims that the resource of `removal` had before the run."""
+        if records := self.scopes[removal.key.scope].get(removal.key):
+            return records[0].previous.claims if records[0].previous else ()
+        return self._former.set_back(removal.entry).claims
+
+    def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
+        """Return `entry` as it was before the run, if its change was undone."""
+        if (not removal.changes and not removal.gone) or removal.key in self._restored_files:
+            return entry
+        records = self.scopes[entry.key.scope].get(entry.key)
+        if not records:  # the run has only found it
+            return self._former.set_back(entry)
+        first = records[0]
+        claim = _claim_of(first)
+        previous = first.previous
+        if previous is None:  # the run has added the entry, so only the claims of other playbooks stay
+            claims = tuple(other for other in entry.claims if other.stack != claim.stack)
+            previous = LedgerEntry(key=entry.key, attributes=first.before)
+        else:  # the task that made the change gets its earlier claim back
+            others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
+            other_tasks = {other.claimant for other in others}
+            restored = (old for old in previous.claims if old.claimant not in other_tasks)
+            claims = (*others, *restored)
+        secret = entry.secret or previous.secret
+        before = replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+        if previous.ended:  # the resource was left before the run, and so is left again
+            return replace(before, claims=())
+        if first.previous and not claims:  # 0.3.0 did not record the claim of a task that was renamed
+            return replace(before, claims=entry.claims)
+        return self._former.set_back(before)
+
+
+def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `probed` so that nothing counts as kept, or as restored only in part, if it goes with its checkout."""
+    going = {each.key for each in probed if each.key.kind == "checkout" and each.disposition is Disposition.REMOVE}
+    for removal in probed:
+        above = needs_of(removal.key.id, ()) if going and _restores(removal) else ()
+        if removal.gone and removal.key._replace(kind="checkout") in going:
+            yield replace(removal, disposition=Disposition.RELEASE)
+        elif any(Key(removal.key.scope, *need) in going for need in above):
+            yield replace(removal, reason="")
+        else:
+            yield removal
+
+
+def _lost_paths(removals: Sequence[Removal]) -> dict[str, set[str]]:
+    """Return, by scope, the files and links whose former state `removals` do not bring back."""
+    lost: defaultdict[str, set[str]] = defaultdict(set)
+    for entry in (removal.entry for removal in not_undone(removals)):
+        if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
+            lost[entry.key.scope].add(entry.key.identity)
+    return lost
+
+
+def _removal_for_action(action: LedgerEntry) -> Removal:
+    """Return the removal that names `action`, and says why it is not undone."""
+    removal = Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP)
+    if not has_reported_change(removal):
+        return replace(removal, reason="any other changes that this task made are not undone")
+    if (action.attributes or {}).get("restarts"):
+        reason = "the service still runs with the changes that were undone; restart it"
+    else:
+        reason = "cannot be undone: pyplay does not know what the task changed"
+    notified = f"; the task notified {', '.join(removal.claim.notify)}" if removal.claim.notify else ""
+    return replace(removal, reason=reason + notified)
+
+
+def _has_started_again(records: Sequence[ChangeRecord]) -> bool:
+    """Whether the last of `records` starts a service that was running before the first."""
+    states = (records[0].before, records[-1].before, records[-1].entry.attributes)
+    return [(attributes or {}).get("state") for attributes in states] == ["started", "stopped", "started"]
+
+
+def _has_made_directory(record: ChangeRecord) -> bool:
+    return record.before is None and (record.entry.attributes or {}).get("type") == "directory"
+
+
+def changes_among(records: Iterable[ChangeRecord]) -> list[ChangeRecord]:
+    """Return the `records` that are about a host, without those that only confirm a removal."""
+    return [record for record in records if record.change is not Change.NONE]
+
+
+def _version_of(entry: LedgerEntry) -> tuple[object, ...]:
+    return entry.run, entry.ownership, entry.attributes is None
+
+
+def _claim_of(change: ChangeRecord) -> Claim:
+    """Return the claim of the task that made `change`. It is the only one that the record holds."""
+    return change.entry.claims[0]
+
+
+def _read_through_links(
+    read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]],
+    paths: Mapping[Key, Claim],
+    avoided: Collection[Key],
+) -> dict[Key, Attributes | None]:
+    """Read `paths`. A link stands for its target, as it does for `copy`, unless that is one of `avoided`."""
+    states, visited = dict(read(paths)), {*avoided, *paths}
+    links = ((key, LedgerEntry(key=key, attributes=state).link_target) for key, state in states.items())
+    targets = {key: Key(key.scope, *target) for key, target in links if target}
+    if unread := {target: paths[key] for key, target in targets.items() if target not in visited}:
+        states |= _read_through_links(read, unread, visited)
+    return states | {key: states.get(target) for key, target in targets.items() if target not in avoided}
+
+
+def has_reported_change(action: Removal) -> bool:
+    """Whether the task of `action` has said that it has changed something."""
+    return bool((action.entry.attributes or {}).get("reported"))
+
+
+def not_undone(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the changes that an undo does not take back, or only in part.
+
+    A task that has reported no change is never listed. By-products, such as a package's dependency, are listed only
+    together with something else: by themselves, they do not make an undo incomplete.
+    """
+    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
+    kept = [each for each in kept if not each.is_action or has_reported_change(each)]
+    partial = [each for each in removals if each.reason and (_restores(each) or _stays_in_effect(each))]
+    has_kept_more_than_by_products = any(each.returns or not is_by_product(each) for each in kept)
+    if partial or has_kept_more_than_by_products:
+        return kept + partial
+    return []
+
+
+def _restores(removal: Removal) -> bool:
+    """Whether `removal` restores its resource, or the file of which that is a part."""
+    return removal.disposition is Disposition.RESTORE or (removal.changes and kind_of(removal.key.kind).is_part)
+
+
+def _stays_in_effect(removal: Removal) -> bool:
+    """Whether the reason of `removal` says that its file goes, but not the service or kernel value that came of it."""
+    return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and not removal.probe.contents

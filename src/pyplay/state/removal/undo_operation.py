@@ -1,0 +1,420 @@
+"""An undo, which reverts the changes that the ledger has recorded for one run.
+
+It locks the hosts, has `undoing` choose the removals, *probes* them by trying them in check mode, shows them, gets
+approval, and carries them out.
+
+A *stack* is one playbook's share of the ledger, and a *scope* is the machine or server that has a resource.
+"""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.history.pending_work import task_key
+from pyplay.ledger.moves import move_change
+from pyplay.ledger.runs import RunRecord, amend, holders_of_running, moves_since
+from pyplay.report.shown import join_names
+from pyplay.state.lockout.login_guard import LoginGuard
+from pyplay.state.plan.model.removals import Disposition, Orphans, Removal
+from pyplay.state.recording.controller.pending_work import loaded_tasks
+from pyplay.state.recording.controller.releases import rollback_command
+from pyplay.state.recording.controller.rollouts import rollouts_of
+from pyplay.state.recording.controller.undone_runs import (
+    record_restored,
+    record_undone,
+    restored_task,
+    restored_tasks,
+    undone_hosts,
+)
+from pyplay.state.recording.worker.protection import check_removals, refuse
+from pyplay.state.removal.common.batches import combined, playbook_rollouts
+from pyplay.state.removal.common.dispositions import keep_needed
+from pyplay.state.removal.common.selection import PRE_POST_OPTION
+from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.notifying import RemovalHandlers, with_all_handlers
+from pyplay.state.removal.execute.probing import probe
+from pyplay.state.removal.execute.reading import read_states
+from pyplay.state.removal.execute.remover import FAILED, Remover
+from pyplay.state.removal.execute.rollback import Rollback
+from pyplay.state.removal.shared_steps import (
+    conclude,
+    confirm,
+    current_rollouts,
+    lock_scopes,
+    report_unsettled,
+    settle_applies,
+    unsettled,
+)
+from pyplay.state.removal.undo.choice import (
+    advice_to_undo_another,
+    check_can_be_undone,
+    check_own_run,
+    find_run,
+    interrupted_before,
+    playbooks_of_run,
+    unrecorded_after,
+)
+from pyplay.state.removal.undo.file_restore import BLOCKED, FileRestore
+from pyplay.state.removal.undo.observed import without_restored
+from pyplay.state.removal.undo.renames import also_claimed_at, earlier_addresses
+from pyplay.state.removal.undo.undoing import RunUndo, not_undone
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.scheduler.rollout import Rollout
+    from pyplay.scheduler.run import LoadedPlaybook
+
+
+_UNTRIED = "Restoring a resource may still fail. If so, undo continues with the others."
+
+
+@contextmanager
+def open_undo(
+    project: Project,
+    console: Console,
+    ledger: Ledger,
+    name: str,
+    *,
+    auto_approve: bool,
+    run_handlers: bool,
+    drains: bool,
+    files_of: Sequence[str],
+) -> Generator[Undoing]:
+    """Yield the undo of the run `name`, whose hosts are locked within the block. Raises AuthorError.
+
+    With `drains`, the `pre_tasks` and `post_tasks` of rolling plays run. With `files_of`, only the files are restored
+    that changed while these tasks ran.
+    """
+    is_preview = project.request.check
+    run, stack = find_run(ledger, name, skips_undos=bool(files_of))
+    if name == "last":
+        check_own_run(project, ledger, run, stack)
+    playbooks = list(project.load_plays()) if run_handlers else []
+    settle_applies(project, ledger, stack, waits=not is_preview)
+    # A run that has failed before its first change may still have drained a host.
+    needs_changes = name == "last" and not (drains and run.unfinished) and not files_of
+    run = check_can_be_undone(ledger, run.name, is_last=needs_changes)  # it may have ended meanwhile
+    moves = moves_since(ledger, run.name)  # it is undone under the new names
+    records = (move_change(record, moves) for record in ledger.changes(run.name))
+    if files_of:
+        changes = FileRestore(ledger, run.name, records, files_of)
+    else:
+        changes = RunUndo(ledger, run.name, without_restored(records, restored_tasks(ledger, run)))
+    guard = LoginGuard(project, console, "undo", auto_approve=auto_approve)
+    remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
+    scopes = {*changes.scopes, *ledger.scopes(stack)}
+    with guard, lock_scopes(remover, scopes, changes.claims_to_lock, stack, "undo", takes=not is_preview) as covered:
+        run = check_can_be_undone(ledger, run.name, is_last=False)  # another undo may have come between
+        yield Undoing(remover, run, stack, changes, covered, playbooks=playbooks, drains=drains)
+
+
+@contextmanager
+def open_lockout_undo(
+    project: Project,
+    console: Console,
+    ledger: Ledger,
+    name: str,
+    *,
+    guard: LoginGuard,
+    playbooks: Sequence[LoadedPlaybook],
+    is_locked: bool,
+) -> Generator[Undoing]:
+    """Like `open_undo`, for the machines that `guard` is `undoing`. `is_locked` says that the caller has the locks."""
+    run, changes = check_can_be_undone(ledger, name, is_last=False), RunUndo(ledger, name, ledger.changes(name))
+    remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
+    with lock_scopes(remover, changes.scopes, changes.claims_in, run.stack, "undo", takes=not is_locked) as scopes:
+        yield Undoing(remover, run, run.stack, changes, scopes, playbooks=playbooks)
+
+
+class Undoing:
+    """The undo of `run` in the locked `scopes`. Making it probes the hosts. With `playbooks`, it runs handlers.
+
+    Attributes:
+        reverted_hosts: The hosts of the undo, once it has been carried out without a failure.
+    """
+
+    def __init__(
+        self,
+        remover: Remover,
+        run: RunRecord,
+        stack: str,
+        changes: RunUndo,
+        scopes: Sequence[str],
+        *,
+        playbooks: Sequence[LoadedPlaybook],
+        drains: bool = False,
+    ) -> None:
+        self.remover, self._run, self.stack, self._changes, self._playbooks = remover, run, stack, changes, playbooks
+        self.reverted_hosts: Collection[str] = ()
+        request = remover.project.request
+        self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.covers(claim)]
+        self._completed = self._completed_hosts()
+        removals = _undo_removals(remover, changes, scopes, self._completed, with_data=request.with_data)
+        remover.print_line(f"Run {run.name} of {stack}, by {run.who}.")
+        removals = remover.spare_shared(removals)
+        probed = changes.completed(probe(remover, removals, diff=request.diff), partial(read_states, remover))
+        gone = {each.key for each in probed if each.gone}
+        put_back = with_all_handlers(each for each in removals if each.changes and each.key in gone)
+        due = {each.key: each.notifications.handlers for each in put_back}
+        probed = [
+            each.with_notifications(handlers=due.get(each.key, each.notifications.handlers))
+            for each in with_all_handlers(probed)
+        ]
+        self._removals = with_actions(probed, undoing=True)
+        self._handlers = RemovalHandlers(remover, stack, playbooks)
+        self._handlers.put_back = put_back
+        self._handlers.other_work.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
+        if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
+            self._handlers.other_work.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
+        self._add_loads_of_earlier_tasks()
+        self._handlers.runs.undone = self._claims
+        pending = self._handlers.pending_for(self._claims)
+        self._pending = sorted({task.host for task in pending})
+        self._has_batches = True  # false if neither the ledger nor the playbook says which those are
+        self._rollback = Rollback(
+            remover, self._handlers, run, self._rollouts(), removals=self._removals, pending=pending, drains=drains
+        )
+        idle = self._completed.difference(self._pending)
+        actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.covers(each.claim)]
+        actions = self._rollback.without_repeated(each for each in actions if each.claim.host not in idle)
+        shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
+        self._shown = tuple(changes.with_observed_files(shown))
+
+    def _completed_hosts(self) -> set[str]:
+        """Return the hosts that an earlier undo has completed. `--with-data` may remove what that has left in place."""
+        ledger = self.remover.ledger
+        if self._changes.is_whole_run:
+            return set(() if self.remover.project.request.with_data else undone_hosts(ledger, self._run))
+        restored = restored_tasks(ledger, self._run)
+        hosts = {claim.host for claim in self._claims}
+        return hosts - {claim.host for claim in self._claims if restored_task(claim) not in restored}
+
+    def _rollouts(self) -> list[Rollout]:
+        """Return how the plays of the run went through their hosts, or would do now."""
+        remover = self.remover
+        if remover.guard and remover.guard.undoing:  # a lockout is undone at once, while the connections are open
+            return []
+        recorded = rollouts_of(remover.ledger, self._run)
+        if self._playbooks:
+            return combined(recorded, playbook_rollouts(remover.project, self._handlers.runs.plays))
+        if self._run.rollouts is not None or len({claim.host for claim in self._claims}) < 2:
+            return recorded
+        current = current_rollouts(remover.project, self._find_playbooks)
+        self._has_batches = current is not None
+        return current or []
+
+    @property
+    def _other_work(self) -> str:
+        """What there is to run even without a removal."""
+        if self._playbooks and (self._pending or self._hosts_reverted_manually()):
+            return "handlers"
+        return "pre_tasks and post_tasks" if self._rollback.drained else ""
+
+    def _hosts_reverted_manually(self) -> list[str]:
+        """Return the hosts whose handlers are notified by a change that is already reverted, and so is not listed."""
+        unlisted = {each.key for each in self._removals if each.disposition is Disposition.RELEASE}
+        return sorted(
+            {
+                each.claim.host
+                for each in self._handlers.put_back
+                if each.notifications.handlers and each.key in unlisted
+            }
+        )
+
+    def _add_loads_of_earlier_tasks(self) -> None:
+        """See to it that a reverted change is loaded again, even if the next apply takes its task's rename back."""
+        handlers = self._handlers
+        renamed = earlier_addresses(self._run.name, self._removals, self._changes.claims_before)
+        earlier = {
+            address: olds for address, olds in renamed.items() if task_key(address) in handlers.other_work.loaded
+        }
+        handlers.other_work.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
+        handlers.put_back = [also_claimed_at(each, earlier) for each in handlers.put_back]
+        self._removals = [also_claimed_at(each, earlier) for each in self._removals]
+
+    def _cut_off_lines(self) -> Iterator[str]:
+        """Yield a line with the actions that the run may have begun without recording them, if there are any."""
+        recorded = {removal.claim.name for removal in self._shown if removal.is_action}
+        if names := [name for name in self._run.open_actions if name not in recorded]:
+            is_running = holders_of_running(self.remover.ledger, [self._run])
+            state = "is still running" if is_running else "was interrupted"
+            tasks = join_names(names, 20)
+            yield f"The run {state}, and has not recorded which of these tasks ran. None is undone: {tasks}."
+
+    def _notes(self, *, ask: bool) -> Iterator[str]:
+        yield from self.remover.notes()
+        if any(each.returns and each.changes for each in self._removals):
+            yield _UNTRIED
+        yield from interrupted_before(self.remover.ledger, self._run)
+        yield from unrecorded_after(self.remover.ledger, self._run, {claim.host for claim in self._claims})
+        yield from self._cut_off_lines()
+        yield from self._changes.notes(self._shown)
+        if completed := sorted(self._completed.intersection(claim.host for claim in self._claims)):
+            yield f"An earlier undo already rolled back {join_names(completed)}."
+        if hosts := self._hosts_reverted_manually():
+            yield f"Some changes on {join_names(hosts)} were already reverted. Their handlers are still notified."
+        if not self._has_batches:
+            yield (
+                "Warning: the run recorded no batches, and its playbook cannot be read. "
+                "All hosts will be rolled back at once."
+            )
+        yield from self._rollback.notes()
+        if self._pending:
+            when = "they run now" if self._playbooks else "they will run with --run-handlers, or in the next apply"
+            yield f"The run or an earlier undo left handlers pending on {join_names(self._pending)}; {when}."
+        elif ask and not self._playbooks and any(removal.notifications.handlers for removal in self._removals):
+            yield "To run the handlers immediately, rerun this command with --run-handlers."
+
+    def confirm(self, *, ask: bool) -> int | None:
+        """Show the undo. Return None if it is to be carried out, and otherwise the exit code."""
+        code = self._show(ask=ask)
+        if code is None:
+            return None
+        unsettled_code = report_unsettled(self.remover, self.stack, self._run.name)
+        return self._with_advice(code or unsettled_code)
+
+    def _with_advice(self, code: int) -> int:
+        """Return the exit code `code`. If the undo cannot finish, first name the rollback that may."""
+        remover = self.remover
+        if code == FAILED and not (remover.guard and remover.guard.undoing):
+            workspace = remover.project.request.workspace
+            if command := rollback_command(remover.ledger, self.stack, self._run.name, workspace):
+                remover.print_line(f"To take the whole release back instead: {command}")
+        return code
+
+    def _show(self, *, ask: bool) -> int | None:
+        if blocking := self._changes.blocking(self._removals):
+            return confirm(self.remover, Orphans(removals=blocking, prunes=True), "undo", ask=ask, refusal=BLOCKED)
+        problems, refusal = list[str](), ""
+        if self._playbooks:
+            rehearsal = self._rollback.rehearse()
+            problems += rehearsal.lines()
+            if rehearsal.errors:
+                option = PRE_POST_OPTION if self._rollback.drained else "--run-handlers"
+                refusal = f"Nothing was undone. Correct the playbook, pass missing variables with -e, or omit {option}."
+        notes = (*self._notes(ask=ask), *problems)
+        orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
+        has_work = bool(self._playbooks) or not all(map(_is_left, self._shown))
+        return confirm(
+            self.remover, orphans, "undo", ask=ask and has_work, other_work=self._other_work, refusal=refusal
+        )
+
+    def report_if_idle(self) -> int:
+        """If the undo has nothing that it can revert, say so and name another run. Return the exit code for that.
+
+        It is enough that the changes are gone already, as after an earlier undo, or that hosts return to service.
+        """
+        remover, run = self.remover, self._run
+        claims = list(self._changes.claims_of_changes())
+        if not claims:
+            cause = "changed no resource"
+        elif not any(map(remover.covers, claims)):
+            if remover.unknown_hosts:  # the preview has said that they are not in the inventory
+                return FAILED
+            cause = "changed no resource on the selected hosts"
+        elif self._removals and all(map(_is_left, self._removals)) and not self._completed:
+            cause = "has no change that can be reverted now"
+        else:
+            return 0
+        if self._rollback.drained and run.unfinished:
+            return 0
+        advice = advice_to_undo_another(remover.ledger, run)
+        remover.print_line(f"Nothing is reverted, because run {run.name} {cause}" + (f"; {advice}." if advice else "."))
+        return FAILED
+
+    def _find_playbooks(self) -> Sequence[str]:
+        """Return the playbooks that --run-handlers would open. Raises AuthorError."""
+        own = self.remover.project
+        return own.request.playbooks or playbooks_of_run(self._run.name, own.request, own.caller)
+
+    def carry_out(self) -> int:
+        """Revert the changes, run or store their handlers, and return the exit code."""
+        remover, stack, changes = self.remover, self.stack, self._changes
+        hosts = {claim.host for claim in self._claims} - self._completed.difference(self._pending)
+        more_hosts = set(self._pending).union(*self._rollback.drained.values())
+        is_partial = not changes.is_whole_run
+        with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=more_hosts, is_partial=is_partial):
+            try:
+                self._rollback.carry_out(self._find_playbooks)
+            finally:
+                self._record_completed()
+            shown = self._rollback.repeat_restarts(self._shown)
+            remover.report_left(not_undone(shown))
+            if self._run.loaded is not None:
+                self._handlers.other_work.end_unloaded((*remover.done, *self._handlers.put_back))
+            self._handlers.other_work.report(hosts)
+        for line in self._cut_off_lines():
+            remover.print_line(line)
+        code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))
+        unsettled_code = report_unsettled(remover, stack, self._run.name)
+        claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
+        is_incomplete = is_partial or remover.code or unsettled_code or not_undone(self._removals)
+        if not is_incomplete and all(map(remover.covers, claims)):
+            record_undone(remover.ledger, stack, self._run.name)
+        self.reverted_hosts = () if code else hosts
+        return self._with_advice(code or unsettled_code or self._handlers.code)
+
+    def _record_completed(self) -> None:
+        """Record the hosts on which no removal is left, so that a repeated undo leaves them alone."""
+        remover = self.remover
+        if remover.guard and remover.guard.undoing:  # that covers only some of a host's machines
+            return
+        left = (*remover.missed(self._removals), *not_undone(self._removals))
+        unknown = (entry.claims[0] for entry in unsettled(remover.project, remover.ledger, self.stack))
+        incomplete = {claim.host for claim in (*unknown, *(claim for removal in left for claim in removal.claims))}
+        completed = {claim.host for claim in self._claims} - incomplete - self._completed
+        if completed and not self._changes.is_whole_run:
+            record_restored(remover.ledger, self._run, (claim for claim in self._claims if claim.host in completed))
+        elif completed:
+            hosts = completed.union(undone_hosts(remover.ledger, self._run))
+            amend(remover.ledger, self._run.name, undone_hosts=sorted(hosts))
+
+
+def _is_left(removal: Removal) -> bool:
+    return removal.disposition is Disposition.KEEP and not removal.gone
+
+
+def _undo_removals(
+    remover: Remover, changes: RunUndo, scopes: Iterable[str], completed: Collection[str], *, with_data: bool
+) -> list[Removal]:
+    """Return the removals that undo `changes` in `scopes`, not yet probed. Raises ProtectedError.
+
+    The hosts that an earlier undo has `completed` have none.
+    """
+    removals: list[Removal] = []
+    errors: list[Diagnostic] = []
+    for scope in scopes:
+        claims = changes.claims_in(scope)
+        if claims and all(claim.host in completed for claim in claims):
+            continue
+        entries = remover.ledger.entries(scope)
+        decided = changes.decide(scope, entries, remover.rule, with_data=with_data)
+        decided = [each for each in decided if remover.covers(each.claim) and each.claim.host not in completed]
+        removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
+        objections = list(check_removals(removed, entries, "undo"))
+        if objections and remover.guard and remover.guard.undoing:  # a refusal would cost the login
+            decided, objections = _sparing_protected(decided, entries), []
+        removals += decided
+        errors += objections
+    refuse(errors)
+    return removals
+
+
+def _sparing_protected(decided: Iterable[Removal], entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
+    """Return `decided`, changed to keep the resources that have `prevent_destroy`, and what they need."""
+    removals, spared = {removal.key: removal for removal in decided}, list["LedgerEntry"]()
+    for key, removal in removals.items():
+        if removal.disposition is Disposition.REMOVE and any(check_removals([removal], entries, "undo")):
+            removals[key] = replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")
+            spared.append(removal.entry)
+    keep_needed(removals, spared)
+    return list(removals.values())

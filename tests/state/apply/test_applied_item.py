@@ -1,0 +1,36 @@
+"""Which calls of a finished step count as changes."""
+
+import pytest
+from plan_steps import resource, step
+
+from pyplay.state.apply.worker.item_verifier import after_removal, without_temporary_files
+from pyplay.state.plan.model.traits import TEMPORARY_PATH
+from pyplay.state.plan.model.values import Pending
+
+
+@pytest.mark.parametrize(("planned", "dest", "written", "fields", "counts"), [
+    (Pending("", TEMPORARY_PATH), "/tmp/x1", "/tmp/x1", {}, False),
+    (Pending("", TEMPORARY_PATH + "/f"), "/tmp/x1/f", "/var/tmp/x1/f", {}, False),
+    (Pending("", TEMPORARY_PATH + "/f"), "/tmp/x1/f", "/etc/f", {}, True),
+    (Pending("", TEMPORARY_PATH + "/f"), "/tmp/x1/other", "/tmp/x1/other", {}, True),
+    (Pending("", TEMPORARY_PATH + "/f"), "/f", "/f", {}, True),
+    (Pending("", "?"), "?", "/?", {}, True),
+    ("/tmp/x1", "/tmp/x1", "/tmp/x1", {}, True),
+    (Pending("", TEMPORARY_PATH), "/tmp/x1", "/tmp/x1", {"verdict": "failure"}, True),
+    (Pending("", TEMPORARY_PATH), "/tmp/x1", "/tmp/x1", {"action": "ansible.builtin.unarchive"}, True),
+])  # fmt: skip
+def test_a_write_to_a_temporary_file_is_no_change(planned, dest, written, fields, counts):
+    done = step(resource(None, {}, writes=(written,)), arguments={"dest": dest}, **fields)
+    left = without_temporary_files(done, step(arguments={"dest": planned}))
+    assert (left.calls, left.verdict) == ((done.calls, done.verdict) if counts else ((), "none"))
+
+
+def test_making_a_temporary_file_is_no_change():
+    assert without_temporary_files(step(verdict="action", action="ansible.builtin.tempfile"), step()).verdict == "none"
+
+
+@pytest.mark.parametrize("moving", [(), ("version",)])
+def test_after_a_removal_only_moving_values_are_compared(moving):
+    planned = step(resource({}, {}, moving=moving))
+    left = after_removal(planned)
+    assert (left.verdict, left.calls) == ("change", planned.calls if moving else ())

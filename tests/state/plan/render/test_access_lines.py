@@ -1,0 +1,178 @@
+"""Cron jobs, sudo rules and public keys are shown whatever their file's mode, and nothing else of a private file is."""
+
+import json
+
+import pytest
+
+from pyplay.ledger.resources.model import ResourceId
+from pyplay.state.plan.render.access_lines import public_line, public_syntax
+
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGU39tM+xU6Zq4W7NlZu4ExJqsCU/wRJSy2qyWLC8YgK ann@laptop"
+CRON, SUDO, KEYS = "/etc/cron.d/app", "/etc/sudoers.d/app", "/home/ann/.ssh/authorized_keys"
+JOB, RULE = "5 3 * * mon-fri root /bin/backup --all", "ann ALL=(ALL) NOPASSWD: /bin/backup"
+LINES = {CRON: JOB, SUDO: RULE, KEYS: KEY}
+
+
+def shown(file, line):
+    return public_line(line, public_syntax([ResourceId("path", file)]))
+
+
+@pytest.mark.parametrize(
+    ("file", "line"),
+    [
+        *LINES.items(),
+        (CRON, "@reboot root mkdir -pv /run/app && find /tmp -print"),
+        (CRON, "#*/5 * * * * root PGPASSWORD=$(cat /etc/pw) pg_dump --password-file /etc/pw --key=/etc/app.key"),
+        ("/var/spool/cron/crontabs/ann", "0 0 1 1 * curl https://example.com/api/v2/reports"),
+        ("/etc/sudoers", "%admins, ann ALL = (root) PASSWD: BACKUPS"),
+        (SUDO, "User_Alias KEYADMINS=alice, bob"),
+        (SUDO, "Defaults:ann !requiretty, passwd_timeout=1000"),
+        (SUDO, "#includedir /etc/more"),
+        (SUDO, "#1000 ALL=ALL"),
+        (SUDO, "    /bin/ls, \\"),
+        (KEYS, f'from="10.0.0.1",command="rsync --server \\"a b\\"",no-pty {KEY}'),
+        ("/etc/ssh/keys/ann", KEY),
+    ],
+)
+def test_a_job_a_rule_and_a_key_are_public(file, line):
+    assert shown(file, line) == line
+
+
+@pytest.mark.parametrize(
+    ("file", "line"),
+    [
+        (CRON, "PGPASSWORD=canary"),
+        (CRON, 'PHRASE = "one two three four five six"'),
+        (CRON, "# the old password was canary, see the wiki"),
+        (SUDO, "# the password of ann is=canary"),
+        (SUDO, "PASSWORD = canary"),
+        (KEYS, "# canary"),
+        (KEYS, "b3BlbnNzaC1rZXktdjEAAAAABG5vbmUAAAAEbm9uZQ"),
+        ("/etc/cron.daily/backup", JOB),
+        ("/etc/app.env", "export TOKEN=canary"),
+    ],
+)
+def test_no_other_line_is_public(file, line):
+    assert shown(file, line) == ""
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "PGPASSWORD=canary pg_dump",
+        "MYSQL_PWD='a canary' mysqldump",
+        "mysqldump -u root -pcanary",
+        "sshpass -p canary ssh",
+        "redis-cli -a Xq8canary1",
+        "/bin/backup 7f3acanary",
+        "backup --db-password canary",
+        "curl -u ann:canary",
+        'curl -H "Authorization: Bearer canary"',
+        'curl -H "X-Api-Key: canary"',
+        "curl https://ann:canary@example.com/",
+        "curl 'https://example.com/cron?key=canary'",
+        "curl https://example.com/ping/canary-7f3a-4c1e-9b55-0a1b2c3d",
+    ],
+)
+def test_a_password_in_a_command_is_masked_and_the_rest_is_shown(command):
+    line = shown(CRON, f"5 3 * * * root {command} && /bin/next")
+    assert "canary" not in line
+    assert line.startswith("5 3 * * * root ")
+    assert line.endswith(" && /bin/next")
+
+
+def write(pyplay, *tasks):
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+
+
+def output(pyplay, *words, code=0):
+    done = pyplay(*words)
+    assert done.code == code, done.out + done.err
+    return done.out + done.err
+
+
+def task_for(module, path, line):
+    text = f"# canary\n{line}\n"
+    options = {
+        "copy": {"content": text},
+        "lineinfile": {"line": line, "create": True},
+        "blockinfile": {"block": text, "create": True},
+    }
+    return {module: {"dest": str(path), "mode": "0600", **options[module]}}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("module", ["copy", "lineinfile", "blockinfile"])
+@pytest.mark.parametrize("file", LINES)
+def test_a_plan_drift_and_removals_show_them(pyplay, module, file):
+    path, line = pyplay.root / file[1:], LINES[file]
+    edited = line.replace("backup", "restore").replace("laptop", "phone")
+    path.parent.mkdir(parents=True)
+    write(pyplay, task_for(module, path, line))
+    texts = [output(pyplay, "plan", "site.yml"), output(pyplay, "apply", "site.yml", "--auto-approve")]
+    assert f"+{line}\n" in texts[0]
+    write(pyplay, {"file": {"path": str(path), "state": "absent"}})
+    removals = [output(pyplay, "plan", "site.yml")]
+    write(pyplay, {"ping": None})
+    removals += [output(pyplay, "plan", "site.yml", "--prune"), output(pyplay, "undo", "last", "--check")]
+    assert [f"-{line}\n" in text for text in removals] == [True] * 3
+    path.write_text(path.read_text().replace(line, edited) + "TOKEN=canary\n")
+    drift = output(pyplay, "drift", code=2)
+    assert f"-{line}\n" in drift
+    assert f"+{edited}\n" in drift or module == "lineinfile"  # which does not manage the other line
+    assert "canary" not in "".join((*texts, *removals, drift))
+
+
+@pytest.mark.long
+def test_they_are_shown_for_undecided_tasks_and_are_never_folded(pyplay):
+    for file in (CRON, SUDO):
+        (pyplay.root / file[1:]).parent.mkdir(parents=True)
+    in_unknown_loop = {"loop": "{{ answer.stdout_lines }}"}
+    write(
+        pyplay,
+        {"copy": {"dest": f".{CRON}{{{{ item }}}}", "content": f"{JOB}\n" * 9, "mode": "0644"}, "loop": [*range(12)]},
+        {"command": "date", "register": "answer"},
+        task_for("blockinfile", pyplay.root / SUDO[1:], RULE) | in_unknown_loop,
+        {"cron": {"name": "report", "job": "/bin/report"}} | in_unknown_loop,
+        {"cron": {"name": "TOKEN", "job": "canary", "env": True}} | in_unknown_loop,
+    )
+    plan = output(pyplay, "plan", "site.yml")
+    assert (plan.count(JOB), RULE in plan, "/bin/report" in plan, "canary" in plan) == (12 * 9, True, True, False)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("job", "keywords"),
+    [("{{ 'canary' | register_secret }}", {}), ("canary", {"no_log": True}), ("canary", {"diff": False})],
+)
+def test_a_secret_stays_hidden_when_it_comes_and_when_it_goes(pyplay, job, keywords):
+    path = pyplay.root / CRON[1:]
+    path.parent.mkdir(parents=True)
+    path.touch(0o600)
+    cron = {"cron_file": str(path), "user": "root"}
+    ordinary = {"cron": cron | {"name": "public", "job": "/bin/public"}}
+    write(pyplay, {"cron": cron | {"name": "secret", "job": f"/bin/report {job}"}, **keywords}, ordinary)
+    text = output(pyplay, "apply", "site.yml", "--auto-approve")
+    removal = output(pyplay, "undo", "last", "--check")
+    write(pyplay, {"cron": cron | {"name": "secret", "state": "absent"}})
+    text += output(pyplay, "plan", "site.yml", "--json")
+    assert ("+* * * * * root /bin/public" in text, "-* * * * * root /bin/public" in removal) == (True, True)
+    assert "canary" not in text + removal
+
+
+@pytest.mark.long
+def test_the_removal_of_a_rule_that_existed_before_shows_it(pyplay):
+    file = "{{ playbook_dir }}/sudoers.d/"
+    write(
+        pyplay,
+        {
+            "name": "Rule",
+            "copy": {"dest": file + "ann", "content": "{{ rule }}\n", "mode": "0440"},
+            "vars": {"rule": RULE},
+        },
+    )
+    (pyplay.root / "sudoers.d").mkdir(exist_ok=True)
+    output(pyplay, "site.yml")
+    output(pyplay, "apply", "site.yml", "--auto-approve")
+    write(pyplay)
+    assert f"-{RULE}" in output(pyplay, "plan", "site.yml", "--prune-existing=Rule")
