@@ -17,18 +17,18 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
-    from pyplay.state.removal.api import Destroying
+    from pyplay.state.removal.api import DestroyOperation
 
 
 def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
     """Revert every resource that a stack manages, and return the exit code. Raises AuthorError."""
     with open_command(request, caller, "destroy", auto_approve=auto_approve) as (project, console, ledger, history):
         stack, owner = stack_of(project), project_of(project)
-        with open_destroy(project, console, ledger, stack, owner, locks=not request.check) as destroying:
-            code = destroying.confirm(ask=not auto_approve)
+        with open_destroy(project, console, ledger, stack, owner, locks=not request.check) as operation:
+            code = operation.confirm(ask=not auto_approve)
             if code is None:
-                code = _carry_out(destroying, auto_approve=auto_approve)
-            return end_command(history, destroying.report_remainder(code))
+                code = _carry_out(operation, auto_approve=auto_approve)
+            return end_command(history, operation.report_remainder(code))
 
 
 def plan_destroy(project: Project, console: Console) -> Plan:
@@ -37,8 +37,8 @@ def plan_destroy(project: Project, console: Console) -> Plan:
         add_departed_hosts(project, ledger)
         project.check_limit()
         stack, owner = stack_of(project), project_of(project)
-        with open_destroy(project, console, ledger, stack, owner, locks=False) as destroying:
-            orphans = destroying.planned()
+        with open_destroy(project, console, ledger, stack, owner, locks=False) as operation:
+            orphans = operation.planned()
         basis = Basis(
             lineage=ledger.lineage(),
             workspace=ledger.workspace,
@@ -59,19 +59,19 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis, 
     with closing(open_ledger(project)) as ledger:
         add_departed_hosts(project, ledger)
         refuse_stale(stale_reasons(plan, ledger, trusts_unchanged=False))
-        with open_destroy(project, console, ledger, basis.stack, basis.project, locks=True) as destroying:
-            destroying.check_plan(plan)
-            return _carry_out(destroying, auto_approve=auto_approve) or destroying.report_remainder(0)
+        with open_destroy(project, console, ledger, basis.stack, basis.project, locks=True) as operation:
+            operation.check_plan(plan)
+            return _carry_out(operation, auto_approve=auto_approve) or operation.report_remainder(0)
 
 
-def _carry_out(destroying: Destroying, *, auto_approve: bool) -> int:
-    """Carry out `destroying`, update the readings and the drift of its hosts, and return the exit code."""
-    if not destroying.removals:
+def _carry_out(operation: DestroyOperation, *, auto_approve: bool) -> int:
+    """Carry out `operation`, update the readings and the drift of its hosts, and return the exit code."""
+    if not operation.removals:
         return 0
-    remover, stack = destroying.remover, destroying.stack
+    remover, stack = operation.remover, operation.stack
     with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as guard:
-        code = destroying.carry_out(guard)
+        code = operation.carry_out(guard)
         read_after_removals(remover, stack)
-    if destroying.reverted_hosts:
-        check_drift_again(remover.project, remover.console, remover.ledger, stack, destroying.reverted_hosts)
+    if operation.reverted_hosts:
+        check_drift_again(remover.project, remover.console, remover.ledger, stack, operation.reverted_hosts)
     return code

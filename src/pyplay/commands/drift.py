@@ -22,7 +22,7 @@ from pyplay.state.recording.controller.done_commands import replacing_command_pa
 from pyplay.state.recording.controller.hosts import resolve_intents
 from pyplay.state.recording.controller.last_declared import is_given_up
 from pyplay.state.recording.controller.opening import key_problem, locks_of, open_ledger, stack_of
-from pyplay.state.recording.controller.refresh import LastReading
+from pyplay.state.recording.controller.refresh import Refresh
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -63,7 +63,7 @@ def read_after_removals(remover: Remover, stack: str) -> None:
     The paths of commands may have gone with those files, so they are not checked until the next apply.
     """
     edit_records(remover.ledger, stack, replacing_command_paths({removal.claim.host for removal in remover.done}, ()))
-    reading = LastReading(remover.project, remover.ledger, stack)
+    reading = Refresh(remover.project, remover.ledger, stack)
     reading.read_after_removals(remover.done, [remover.baselines], remover.guard)
     for note in reading.record():
         remover.console.write_note(note)

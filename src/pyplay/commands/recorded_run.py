@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.run.runs import start_workers
-from pyplay.run.worker_session import LastingRun
+from pyplay.run.worker_session import WorkerSession
 from pyplay.state.lifecycle.modes import plain_mode
 from pyplay.state.recording.controller.hosts import hosts_of, resolve_intents, review_machines
 from pyplay.state.recording.controller.opening import (
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 
 @contextmanager
-def _observing(recording: Recording, run: LastingRun, observer: Observer) -> Generator[Observer]:
+def _observing(recording: Recording, run: WorkerSession, observer: Observer) -> Generator[Observer]:
     """Begin `recording` only when the workers are starting, so that the run does not wait for that disk write."""
     recording.begin()
     scans = RunScans(observer, run, recording.ledger, recording.stack)
@@ -49,7 +49,7 @@ def run_recorded(
 ) -> int:
     """Run the playbooks without a plan, record their changes, and return the exit code. No lock is taken.
 
-    `options` are passed to `LastingRun.run`.
+    `options` are passed to `WorkerSession.run`.
     """
     with closing(open_ledger(project)) as ledger:
         stack = stack_of(project)
@@ -57,7 +57,7 @@ def run_recorded(
         resolve_intents(project, ledger)
         recording = Recording(project, ledger, stack, "run")
         mode = partial(plain_mode, recording.recorder.ledger_view)
-        with closing(LastingRun(project, start_workers(project, console, playbooks, zygote, mode=mode))) as run:
+        with closing(WorkerSession(project, start_workers(project, console, playbooks, zygote, mode=mode))) as run:
             code = run.run(project, console, playbooks, observing=partial(_observing, recording, run), **options)
         recording.recorder.taint_triggered()
         recording.end(wants_all=True)

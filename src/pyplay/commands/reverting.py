@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
-    from pyplay.state.removal.api import Undoing
+    from pyplay.state.removal.api import UndoOperation
 
 
 @contextmanager
@@ -70,7 +70,7 @@ def end_command(history: CommandRecording, code: int) -> int:
     return history.ended(code, "declined" if code == DECLINED else "")
 
 
-def carry_out_undo(undoing: Undoing) -> int:
+def carry_out_undo(undoing: UndoOperation) -> int:
     """Carry out `undoing`, update the readings and the drift of its hosts, and return the exit code."""
     remover, code = undoing.remover, undoing.carry_out()
     read_after_removals(remover, undoing.stack)

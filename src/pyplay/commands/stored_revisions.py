@@ -16,7 +16,7 @@ from pyplay.state.recording.controller.revisions import rolled_back, runs_by_sta
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project
-    from pyplay.state.apply.controller.progress import Supplied
+    from pyplay.state.apply.controller.progress import NewRevision
     from pyplay.state.plan.model.records import Proposal
     from pyplay.state.plan.model.steps import Basis
 
@@ -36,9 +36,9 @@ def warn_if_rolled_back(project: Project, basis: Basis) -> None:
         project.warn(Diagnostic("rolled-back", message, help=hint, severity=Severity.WARNING))
 
 
-def supplied(proposal: Proposal, project: Project) -> Supplied | None:
+def supplied(proposal: Proposal, project: Project) -> NewRevision | None:
     """Return the revision of an apply that has a ledger."""
-    from pyplay.state.apply.controller.progress import Supplied
+    from pyplay.state.apply.controller.progress import NewRevision
     from pyplay.state.plan.snapshot.capture import read_contents
     from pyplay.state.plan.snapshot.revision import Revision
 
@@ -47,7 +47,7 @@ def supplied(proposal: Proposal, project: Project) -> Supplied | None:
         return None
     revision = Revision.of(proposal, project, basis.checkout)
     contents = partial(read_contents, proposal.snapshot, lambda path: path in revision.snapshot.sources)
-    return Supplied(revision, revision.identity(proposal), contents)
+    return NewRevision(revision, revision.identity(proposal), contents)
 
 
 def add_to_playset(proposal: Proposal, project: Project, directory: str) -> None:

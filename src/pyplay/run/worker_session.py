@@ -73,7 +73,7 @@ class _LastingPool:
             self._pool.close()
 
 
-class LastingRun:
+class WorkerSession:
     """A run whose `workers` stay after its plays, and can take further rounds. The caller calls `close`."""
 
     def __init__(self, project: Project, workers: Workers) -> None:

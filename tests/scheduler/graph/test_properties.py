@@ -18,7 +18,7 @@ from pyplay.scheduler.graph.model import Dependency, Reason
 from pyplay.scheduler.graph.slots import Job, SlotRequest, Slots
 from pyplay.scheduler.graph.walk import HostWalk, Route
 from pyplay.state.plan.model.removals import Disposition, Removal
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 
 Needs = list[set[int]]
 patient = settings(deadline=None, max_examples=100)
@@ -139,8 +139,8 @@ def test_destroy_walks_the_reverse_also_through_tasks_without_resources(needs: N
     tasks = data.draw(st.lists(st.integers(0, len(needs) - 1)))
     edges = [(str(node), str(other)) for node, each in enumerate(needs) for other in each]
     removals = [removal(task, f"/{number}") for number, task in enumerate(tasks)]
-    order = [int(each.claim.address) for each in Graph(removals, edges).sorted()]
+    order = [int(each.claim.address) for each in RemovalOrder(removals, edges).sorted()]
     assert sorted(order) == sorted(tasks)
     assert all(above(needs, task).isdisjoint(order[:at]) for at, task in enumerate(order))
     nested = [removal(task, "/d" * (len(tasks) - number)) for number, task in enumerate(tasks)]
-    assert Graph(nested, edges).sorted() == nested, "no edge removes a directory before its contents"
+    assert RemovalOrder(nested, edges).sorted() == nested, "no edge removes a directory before its contents"

@@ -7,7 +7,7 @@ import pytest
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.plan.model.removals import Disposition, Removal
-from pyplay.state.removal.common.order import Edge, Graph
+from pyplay.state.removal.common.order import Edge, RemovalOrder
 
 
 def step(order: int, text: str) -> Removal:
@@ -83,14 +83,14 @@ ORDERS = {
 
 @pytest.mark.parametrize(("applied", "expected"), ORDERS.values(), ids=ORDERS)
 def test_order(applied: str, expected: str) -> None:
-    ordered = Graph(reversed_run(applied)).sorted()
+    ordered = RemovalOrder(reversed_run(applied)).sorted()
     assert names(ordered) == expected
-    assert Graph(ordered).sorted(weakest=Edge.ENDPOINT) == ordered
+    assert RemovalOrder(ordered).sorted(weakest=Edge.ENDPOINT) == ordered
 
 
 def test_depends_on_overrules_the_stages_but_not_the_needs() -> None:
     steps = reversed_run("- package p task=App, - path /d task=App, - path /d/f task=Base")
-    assert names(Graph(steps, [("App", "Base")]).sorted()) == "p /d/f /d"
+    assert names(RemovalOrder(steps, [("App", "Base")]).sorted()) == "p /d/f /d"
 
 
 HELD_UP = {
@@ -111,7 +111,7 @@ HELD_UP = {
 
 @pytest.mark.parametrize(("applied", "failing", "expected"), HELD_UP.values(), ids=HELD_UP)
 def test_a_failure_holds_up_only_what_depends_on_it(applied: str, failing: str, expected: str) -> None:
-    ordered = Graph(reversed_run(applied)).sorted()
-    graph = Graph(ordered)
+    ordered = RemovalOrder(reversed_run(applied)).sorted()
+    graph = RemovalOrder(ordered)
     graph.hold_up(next(each for each in ordered if each.key.identity == failing))
     assert names(filter(graph.waits_for, ordered)) == expected

@@ -72,10 +72,10 @@ class RegularRunTracker(PendingTracker):
         self.playbook = name
         history = None if self._is_dry else self.history
         playbooks = [playbook_name(self._project, name)]
-        self._stored = PendingStore(self._project, playbooks, self.ledger, history, on_error=self._warn_not_stored)
-        self._store = None if self._is_dry else self._stored
+        self._store = PendingStore(self._project, playbooks, self.ledger, history, on_error=self._warn_not_stored)
+        self._writable_store = None if self._is_dry else self._store
         if history is not None and self._runs_earlier:
-            self._stored.include_history()
+            self._store.include_history()
 
     def _set(self, host: str, key: str, work: PendingWork | None) -> None:
         if self.of(host).get(key) != work:
@@ -89,7 +89,7 @@ class RegularRunTracker(PendingTracker):
         """Carry over or warn about what earlier runs left on `hosts`. `selects` says whether a handler counts."""
         new_hosts = [host for host in hosts if host not in self._earlier]
         for host in new_hosts:
-            stored = self._stored.resolved_handlers(host).values()
+            stored = self._store.resolved_handlers(host).values()
             self._earlier[host] = [work for work in stored if selects(host, work)]
             if self._runs_earlier:
                 self.carry_over(host, self._earlier[host])
@@ -101,7 +101,7 @@ class RegularRunTracker(PendingTracker):
             self._warn_of(earlier, "an earlier run left the handler '{}' pending on {}", hint)
         hosts_by_text: defaultdict[str, list[str]] = defaultdict(list)
         for host in new_hosts:
-            for text in dict.fromkeys(work.text for work in self._stored.other_work(host)):
+            for text in dict.fromkeys(work.text for work in self._store.other_work(host)):
                 hosts_by_text[text].append(host)
         for text, names in hosts_by_text.items():
             self._show(Diagnostic("owed", f"on {some_of(names)}, {text}", severity=Severity.WARNING))
@@ -109,7 +109,7 @@ class RegularRunTracker(PendingTracker):
     def log_earlier_handlers(self, batch: Batch) -> None:
         """Record in the history which handlers of earlier runs are pending on the hosts of `batch`."""
         for host in filter(self._earlier.get, batch.hosts):
-            self._stored.log_handlers(host, {*map(handler_key, tasks_of([batch.handlers.block]))})
+            self._store.log_handlers(host, {*map(handler_key, tasks_of([batch.handlers.block]))})
 
     def end_playbook(self, unfinished: Collection[str], changed_tasks: Callable[[str], Iterable[Task]]) -> None:
         """Drop the pending work of the finished hosts. A host that was passed by keeps that of earlier runs.
@@ -127,29 +127,29 @@ class RegularRunTracker(PendingTracker):
         self._warn_of(unmet, "the pending handler '{}' has not run on {}, and is no longer tracked", hint)
         for host, handlers in unmet.items():
             for work in self._earlier[host] if self._runs_earlier else handlers:
-                self._stored.discard(host, work)
+                self._store.discard(host, work)
             self._discard_done_work(host, changed_tasks(host))
 
     def _unmet_handlers(self, host: str) -> list[PendingWork]:
         """Return the carried-over handlers that no flush has found, except those that the next apply will look for."""
         unnotified = self._hosts[host].unnotified
-        in_ledger = self._stored.keys_in_ledger(host) if unnotified else ()
+        in_ledger = self._store.keys_in_ledger(host) if unnotified else ()
         return [work for key, work in unnotified.items() if key not in in_ledger]
 
     def _discard_done_work(self, host: str, changed_tasks: Iterable[Task]) -> None:
         """Clear the other work that a whole run on `host` has done. It has loaded only what it has changed itself."""
-        if pending := self._stored.other_work(host):
+        if pending := self._store.other_work(host):
             changed = {task_key(task.address) for task in changed_tasks}
             for work in pending:
                 if work.kind is PendingKind.CUT_OFF or (work.kind is PendingKind.LOAD and work.task in changed):
-                    self._stored.discard(host, work)
+                    self._store.discard(host, work)
 
     def replace_handler(self, host: str, old: PendingWork, successors: Iterable[PendingWork]) -> None:
         """Store the `successors` in place of a handler that no longer exists."""
         for work in successors:
             self.add(host, work)
-        if self._store is not None:
-            self._store.discard(host, old)
+        if self._writable_store is not None:
+            self._writable_store.discard(host, old)
 
     def _warn_of(self, handlers: Mapping[str, Iterable[PendingWork]], text: str, hint: str) -> None:
         """Warn once for each of the `handlers`, which are by host. Its name and its hosts are filled into `text`."""

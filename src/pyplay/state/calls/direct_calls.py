@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.run.worker_session import LastingRun
+    from pyplay.run.worker_session import WorkerSession
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.state.lockout.login_guard import LoginGuard
     from pyplay.tasks.contract.messages import HeldRound, TaskResult
@@ -124,7 +124,7 @@ class OpenPlay:
         keeps_logins: Whether the Runners that tasks have left open stay in use, even if a new login would differ.
     """
 
-    run: LastingRun
+    run: WorkerSession
     play: Play
     hosts: Mapping[str, str]
     throttle: int = 0

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.runs import Tracking
-    from pyplay.run.worker_session import LastingRun
+    from pyplay.run.worker_session import WorkerSession
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer, RunContext
     from pyplay.scheduler.iterator import PlayIterator
@@ -60,7 +60,7 @@ _IF_GONE = "this is expected if the playbook shut down or removed the host; if n
 class _Change(NamedTuple):
     """The tasks of `host` in `run` have changed a machine. `last` names the latest change, and `play` has made it."""
 
-    run: LastingRun
+    run: WorkerSession
     host: str
     last: str
     play: Play | None
@@ -106,7 +106,7 @@ class LoginGuard(ExitStack):
         self.restarts: dict[tuple[str, str], str] = {}
 
         # The runs whose workers are still there.
-        self._runs: list[LastingRun] = []
+        self._runs: list[WorkerSession] = []
 
         # Filled while tasks and removals change the machines.
         self._unchecked: dict[str, _Change] = {}  # the changed machines whose login has yet to be tried
@@ -156,17 +156,17 @@ class LoginGuard(ExitStack):
         playbooks: Sequence[LoadedPlaybook],
         zygote: Zygote | None,
         mode: RunMode | Callable[[], RunMode],
-    ) -> LastingRun:
+    ) -> WorkerSession:
         """Start workers that stay until the next `check`. The undo of a lockout gets those that are still connected."""
-        from pyplay.run.worker_session import LastingRun  # noqa: PLC0415  # after the zygote has been forked
+        from pyplay.run.worker_session import WorkerSession  # noqa: PLC0415  # after the zygote has been forked
 
         run = next((run for run in self._runs if self.undoing and run.project.loader is project.loader), None)
         if run is None:
-            run = LastingRun(project, start_workers(project, console, playbooks, zygote, mode=mode))
+            run = WorkerSession(project, start_workers(project, console, playbooks, zygote, mode=mode))
             self._runs.append(self.enter_context(closing(run)))
         return run
 
-    def watching(self, context: RunContext, run: LastingRun, *, has_own_batches: bool = False) -> RunContext:
+    def watching(self, context: RunContext, run: WorkerSession, *, has_own_batches: bool = False) -> RunContext:
         """Return `context` of `run`, changed so that the guard learns of changes, and checks the hosts that leave."""
         if self.undoing:
             return context
@@ -174,7 +174,7 @@ class LoginGuard(ExitStack):
         return replace(context, observer=observer, may_leave=self._may_leave)
 
     @property
-    def latest_run(self) -> LastingRun:
+    def latest_run(self) -> WorkerSession:
         """The run that was started last. Its workers are there until the next `check`."""
         return self._runs[-1]
 
@@ -216,7 +216,7 @@ class LoginGuard(ExitStack):
         host: str,
         name: str,
         play: Play | None = None,
-        run: LastingRun | None = None,
+        run: WorkerSession | None = None,
         *,
         is_sure: bool = True,
     ) -> None:
@@ -255,7 +255,7 @@ class LoginGuard(ExitStack):
         self._check([machine for machine, change in self._unchecked.items() if change.host in leaving])
         return not self.has_stopped
 
-    def end_batch(self, staying: LastingRun) -> bool:
+    def end_batch(self, staying: WorkerSession) -> bool:
         """Check all machines that a batch of removals has changed, and return whether the next batch may begin.
 
         Other workers than the `staying` ones were started for that batch only.
@@ -269,7 +269,7 @@ class LoginGuard(ExitStack):
             self._runs = [staying]
         return not self.has_stopped
 
-    def check(self, last_use: Callable[[LastingRun], None] | None = None) -> bool:
+    def check(self, last_use: Callable[[WorkerSession], None] | None = None) -> bool:
         """Check all changed machines, and close the workers unless one is `locked_out`. Return whether to go on.
 
         In between, `last_use` gets the workers of the latest run.
@@ -476,7 +476,7 @@ class LoginGuard(ExitStack):
 class _ChangeObserver(ForwardingObserver):
     """Tells `guard` of each task that has changed a machine, or may have."""
 
-    def __init__(self, observer: Observer, guard: LoginGuard, run: LastingRun, *, reports_batches: bool) -> None:
+    def __init__(self, observer: Observer, guard: LoginGuard, run: WorkerSession, *, reports_batches: bool) -> None:
         super().__init__(observer)
         self._guard = guard
         self._run = run

@@ -1,13 +1,13 @@
 """The entry point of this package. Other packages in the controller import only from here.
 
-undo       `open_undo` yields an `Undoing`, which the caller has `confirm` and then `carry_out`
-destroy    `open_destroy` yields a `Destroying`, likewise
+undo       `open_undo` yields an `UndoOperation`, which the caller has `confirm` and then `carry_out`
+destroy    `open_destroy` yields a `DestroyOperation`, likewise
 prune      `with_removals` adds the orphans to a plan, and `prune` removes them after the tasks of its apply;
                a rolling play calls `prune_batch` before its handlers
 rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan what is restored from the record
 """
 
-from pyplay.state.removal.destroy_operation import Destroying, open_destroy, refuse_stale
+from pyplay.state.removal.destroy_operation import DestroyOperation, open_destroy, refuse_stale
 from pyplay.state.removal.execute.remover import FAILED, Remover
 from pyplay.state.removal.left_access import report_left_access
 from pyplay.state.removal.orphans.trace import Trace
@@ -19,7 +19,7 @@ from pyplay.state.removal.rollback.slots import EARLY, LATE, Slot
 from pyplay.state.removal.shared_steps import DECLINED
 from pyplay.state.removal.undo.choice import playbooks_of_run
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION
-from pyplay.state.removal.undo_operation import Undoing, open_lockout_undo, open_undo
+from pyplay.state.removal.undo_operation import UndoOperation, open_lockout_undo, open_undo
 
 __all__ = [
     "DECLINED",
@@ -27,14 +27,14 @@ __all__ = [
     "FAILED",
     "LATE",
     "RESTORE_FILES_OPTION",
-    "Destroying",
+    "DestroyOperation",
     "Remover",
     "Reverts",
     "Share",
     "Slot",
     "TaskOutcome",
     "Trace",
-    "Undoing",
+    "UndoOperation",
     "check_options",
     "name_suspects",
     "open_destroy",

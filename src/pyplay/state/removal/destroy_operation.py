@@ -78,7 +78,7 @@ if TYPE_CHECKING:
 @contextmanager
 def open_destroy(
     project: Project, console: Console, ledger: Ledger, stack: str, owner: str, *, locks: bool
-) -> Generator[Destroying]:
+) -> Generator[DestroyOperation]:
     """Yield the destroy of `stack`, which belongs to the project `owner`. Raises AuthorError.
 
     With `locks`, its hosts are locked within the block.
@@ -132,10 +132,10 @@ def open_destroy(
             removals += map(_explain_absent_resource, decided)
             errors += check_removals(decided, entries, "destroy")
         refuse(errors)
-        yield Destroying(remover, stack, selection, removals, list(existing.notes(request.prune_existing)))
+        yield DestroyOperation(remover, stack, selection, removals, list(existing.notes(request.prune_existing)))
 
 
-class Destroying:
+class DestroyOperation:
     """The destroy of the `selection` of `stack`. The `decided` removals are not yet probed, and have `notes`.
 
     Attributes:

@@ -21,7 +21,7 @@ from pyplay.ledger.runs import read_runs
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.steps import HostStatus
 from pyplay.state.plan.render.access_lines import controls_access
-from pyplay.state.recording.controller.last_declared import LastWanted
+from pyplay.state.recording.controller.last_declared import LastDeclared
 from pyplay.state.recording.worker.protection import check_removals, refuse
 from pyplay.state.removal.common.existing import check_names
 from pyplay.state.removal.common.selection import existing_command, suspects_note
@@ -95,7 +95,7 @@ def with_removals(
 
 def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:
     """Mark the orphans about which an earlier apply has given the same advice."""
-    wanted = LastWanted(ledger, stack) if removals and not prunes else None
+    wanted = LastDeclared(ledger, stack) if removals and not prunes else None
 
     def is_old(removal: Removal) -> bool:
         return all(map(wanted.has_ended, removal.claims)) if wanted else removal.is_left_again
@@ -182,7 +182,7 @@ def _earlier_suspects(ledger: Ledger, plan: Plan, stack: str) -> list[LedgerEntr
     Say that an orphaned site file makes `nginx -t` fail. If that task has `check_mode: false`, it fails in every later
     plan, too. Such a plan is incomplete, so it cannot find the orphan itself.
     """
-    wanted = LastWanted(ledger, stack)
+    wanted = LastDeclared(ledger, stack)
     failed = [name for name, host in plan.hosts.items() if host.status is HostStatus.FAILED]
     last_applies = {host: wanted.latest_name(host) for host in failed}
     suspects_by_run = {

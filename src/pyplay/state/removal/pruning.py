@@ -19,7 +19,7 @@ from pyplay.report.shown import join_names
 from pyplay.state.calls.direct_calls import OpenPlay
 from pyplay.state.inspection.observed import forget_files
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_machine, by_scope
-from pyplay.state.recording.controller.last_declared import LastWanted
+from pyplay.state.recording.controller.last_declared import LastDeclared
 from pyplay.state.recording.controller.pending_work import pending_store
 from pyplay.state.removal.common.batches import RemovalBatch, Schedule
 from pyplay.state.removal.common.dispositions import describe, unless_superseded
@@ -260,7 +260,7 @@ def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
 
     Those can only be claims to release: a plan that would remove their resources has been refused as stale.
     """
-    wanted = LastWanted(recording.ledger, recording.stack)
+    wanted = LastDeclared(recording.ledger, recording.stack)
 
     def is_outdated(removal: Removal) -> bool:
         runs = (wanted.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)

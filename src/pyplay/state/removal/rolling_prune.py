@@ -13,7 +13,7 @@ from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import Address
 from pyplay.state.plan.model.removals import by_machine
 from pyplay.state.plan.model.steps import CONTROLLER, Verdict
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.execute.notifying import read_by_handlers
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ def _unblocked(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool
         # No undo restores a `loss` or a directory's `contents`, or rolls back the actions `before` and `after`.
         lossy = {each.key for each in group if each.loss or each.probe.contents or each.before or each.after}
         excluded = lossy.union(each.key for each in group if not is_allowed(each))
-        graph = Graph(group)
+        graph = RemovalOrder(group)
         for removal in group:
             if removal.key in excluded:
                 graph.hold_up(removal)  # a directory cannot go before such a file

@@ -38,7 +38,7 @@ from pyplay.state.removal.execute.notifying import RemovalHandlers, with_all_han
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
 from pyplay.state.removal.execute.remover import FAILED, Remover
-from pyplay.state.removal.execute.rollback import Rollback
+from pyplay.state.removal.execute.undo_batches import UndoBatches
 from pyplay.state.removal.shared_steps import (
     conclude,
     confirm,
@@ -88,7 +88,7 @@ def open_undo(
     run_handlers: bool,
     drains: bool,
     files_of: Sequence[str],
-) -> Generator[Undoing]:
+) -> Generator[UndoOperation]:
     """Yield the undo of the run `name`, whose hosts are locked within the block. Raises AuthorError.
 
     With `drains`, the `pre_tasks` and `post_tasks` of rolling plays run. With `files_of`, only the files are restored
@@ -114,7 +114,7 @@ def open_undo(
     scopes = {*changes.scopes, *ledger.scopes(stack)}
     with guard, lock_scopes(remover, scopes, changes.claims_to_lock, stack, "undo", takes=not is_preview) as covered:
         run = check_can_be_undone(ledger, run.name, is_last=False)  # another undo may have come between
-        yield Undoing(remover, run, stack, changes, covered, playbooks=playbooks, drains=drains)
+        yield UndoOperation(remover, run, stack, changes, covered, playbooks=playbooks, drains=drains)
 
 
 @contextmanager
@@ -127,15 +127,15 @@ def open_lockout_undo(
     guard: LoginGuard,
     playbooks: Sequence[LoadedPlaybook],
     is_locked: bool,
-) -> Generator[Undoing]:
+) -> Generator[UndoOperation]:
     """Like `open_undo`, for the machines that `guard` is `undoing`. `is_locked` says that the caller has the locks."""
     run, changes = check_can_be_undone(ledger, name, is_last=False), RunUndo(ledger, name, ledger.changes(name))
     remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
     with lock_scopes(remover, changes.scopes, changes.claims_in, run.stack, "undo", takes=not is_locked) as scopes:
-        yield Undoing(remover, run, run.stack, changes, scopes, playbooks=playbooks)
+        yield UndoOperation(remover, run, run.stack, changes, scopes, playbooks=playbooks)
 
 
-class Undoing:
+class UndoOperation:
     """The undo of `run` in the locked `scopes`. Making it probes the hosts. With `playbooks`, it runs handlers.
 
     Attributes:
@@ -180,12 +180,12 @@ class Undoing:
         pending = self._handlers.pending_for(self._claims)
         self._pending = sorted({task.host for task in pending})
         self._has_batches = True  # false if neither the ledger nor the playbook says which those are
-        self._rollback = Rollback(
+        self._batches = UndoBatches(
             remover, self._handlers, run, self._rollouts(), removals=self._removals, pending=pending, drains=drains
         )
         idle = self._completed.difference(self._pending)
         actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.covers(each.claim)]
-        actions = self._rollback.without_repeated(each for each in actions if each.claim.host not in idle)
+        actions = self._batches.without_repeated(each for each in actions if each.claim.host not in idle)
         shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
         self._shown = tuple(changes.with_observed_files(shown))
 
@@ -217,7 +217,7 @@ class Undoing:
         """What there is to run even without a removal."""
         if self._playbooks and (self._pending or self._hosts_reverted_manually()):
             return "handlers"
-        return "pre_tasks and post_tasks" if self._rollback.drained else ""
+        return "pre_tasks and post_tasks" if self._batches.drained else ""
 
     def _hosts_reverted_manually(self) -> list[str]:
         """Return the hosts whose handlers are notified by a change that is already reverted, and so is not listed."""
@@ -267,7 +267,7 @@ class Undoing:
                 "Warning: the run recorded no batches, and its playbook cannot be read. "
                 "All hosts will be rolled back at once."
             )
-        yield from self._rollback.notes()
+        yield from self._batches.notes()
         if self._pending:
             when = "they run now" if self._playbooks else "they will run with --run-handlers, or in the next apply"
             yield f"The run or an earlier undo left handlers pending on {join_names(self._pending)}; {when}."
@@ -296,10 +296,10 @@ class Undoing:
             return confirm(self.remover, Orphans(removals=blocking, prunes=True), "undo", ask=ask, refusal=BLOCKED)
         problems, refusal = list[str](), ""
         if self._playbooks:
-            rehearsal = self._rollback.rehearse()
-            problems += rehearsal.lines()
-            if rehearsal.errors:
-                option = PRE_POST_OPTION if self._rollback.drained else "--run-handlers"
+            dry_run = self._batches.dry_run()
+            problems += dry_run.lines()
+            if dry_run.errors:
+                option = PRE_POST_OPTION if self._batches.drained else "--run-handlers"
                 refusal = f"Nothing was undone. Correct the playbook, pass missing variables with -e, or omit {option}."
         notes = (*self._notes(ask=ask), *problems)
         orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
@@ -325,7 +325,7 @@ class Undoing:
             cause = "has no change that can be reverted now"
         else:
             return 0
-        if self._rollback.drained and run.unfinished:
+        if self._batches.drained and run.unfinished:
             return 0
         advice = advice_to_undo_another(remover.ledger, run)
         remover.print_line(f"Nothing is reverted, because run {run.name} {cause}" + (f"; {advice}." if advice else "."))
@@ -340,14 +340,14 @@ class Undoing:
         """Revert the changes, run or store their handlers, and return the exit code."""
         remover, stack, changes = self.remover, self.stack, self._changes
         hosts = {claim.host for claim in self._claims} - self._completed.difference(self._pending)
-        more_hosts = set(self._pending).union(*self._rollback.drained.values())
+        more_hosts = set(self._pending).union(*self._batches.drained.values())
         is_partial = not changes.is_whole_run
         with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=more_hosts, is_partial=is_partial):
             try:
-                self._rollback.carry_out(self._find_playbooks)
+                self._batches.carry_out(self._find_playbooks)
             finally:
                 self._record_completed()
-            shown = self._rollback.repeat_restarts(self._shown)
+            shown = self._batches.repeat_restarts(self._shown)
             remover.report_left(not_undone(shown))
             if self._run.loaded is not None:
                 self._handlers.other_work.end_unloaded((*remover.done, *self._handlers.put_back))

@@ -29,8 +29,8 @@ from pyplay.ledger.resources.model import Change, ResourceId, kind_name
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.state.apply.controller.changed_variables import ChangedVariables
-from pyplay.state.apply.controller.observed_summary import WatchSummary
-from pyplay.state.apply.controller.preflight import FirstCheck
+from pyplay.state.apply.controller.observed_summary import ObservedSummary
+from pyplay.state.apply.controller.preflight import Preflight
 from pyplay.state.apply.worker.changed_reads import (
     ReadTracker,
     are_caused_by_playbook,
@@ -115,7 +115,7 @@ class ApplyObserver(Observer):
         self._store = project.store
         self._is_strict = options.strict
         self._approvals = Approvals(plan)  # finds the planned steps of a task
-        self._first_check = FirstCheck(compared_plan(plan, options), options)  # compares each host before its tasks
+        self._preflight = Preflight(compared_plan(plan, options), options)  # compares each host before its tasks
         self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
         self.changed_variables = ChangedVariables(project, plan, self.unplanned, strict=options.strict)
         self._stopped = StoppedHosts(plan)
@@ -134,7 +134,7 @@ class ApplyObserver(Observer):
         self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
         self.contradicted: dict[str, TaskResult] = {}
         self.unshown: defaultdict[str, list[str]] = defaultdict(list)
-        self.watched = WatchSummary()
+        self.watched = ObservedSummary()
         self._removal_handlers: set[tuple[str, int]] = set()  # by host and id, the handlers that a prune has notified
         self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by host and address: steps that ran
@@ -179,7 +179,7 @@ class ApplyObserver(Observer):
         if not _only_reads(task):
             hosts = (host for work in rounds for host in work.hosts if not self.skips(task, host))
             self._unanswered.update({(host, task.address): task for host in hosts})
-        if comparisons := self._first_check.rounds(task, rounds):
+        if comparisons := self._preflight.rounds(task, rounds):
             return comparisons
         rounds = self._stopped.rounds(self.unplanned.rounds(task, rounds))
         rounds = rounds if _only_reads(task) else self._later_tasks.rounds(iterator, task, rounds)
@@ -233,7 +233,7 @@ class ApplyObserver(Observer):
 
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
         """Compare the hosts with the plan, if this is their first batch."""
-        self._first_check.batch_began(context, play, iterator, hosts)
+        self._preflight.batch_began(context, play, iterator, hosts)
 
     def meta_failure(self, variables: TemplarSource, play: Play, task: Task, host: str) -> TaskResult | None:
         """Return a result that stops `host`, if a changed read gives the `when` of the meta task another value.
@@ -303,7 +303,7 @@ class ApplyObserver(Observer):
             if _may_have_acted(task, result):
                 self._has_acted = True
                 self.changed_variables.task_acted(task, result)
-            self._first_check.result_received(task, result)
+            self._preflight.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
         # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.
         is_contradiction = result.halts and (planned is None or planned.status is HostStatus.PLANNED)

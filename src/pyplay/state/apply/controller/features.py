@@ -16,9 +16,9 @@ from pyplay.state.recording.controller.command_files import CommandFiles
 from pyplay.state.recording.controller.first_reading import read_unchecked
 from pyplay.state.recording.controller.first_scans import FirstScans
 from pyplay.state.recording.controller.rebuilt_hosts import findings_of_rebuilt
-from pyplay.state.recording.controller.refresh import LastReading
+from pyplay.state.recording.controller.refresh import Refresh
 from pyplay.state.recording.controller.reversals import AppliedReversals
-from pyplay.state.recording.controller.step_signatures import AppliedSteps
+from pyplay.state.recording.controller.step_signatures import StepSignatures
 from pyplay.state.recording.controller.unread_trees import UnreadTrees
 from pyplay.state.recording.controller.vanished import forget_vanished
 from pyplay.state.recording.worker.attachments import steps_of
@@ -94,7 +94,7 @@ class Readings(ApplyFeature):
     def begin(self) -> None:
         apply, ledger, stack = self.apply, self.recording.ledger, self.recording.stack
         refreshes = not apply.project.request.no_refresh
-        self._reading = LastReading(apply.project, ledger, stack, refreshes=refreshes)
+        self._reading = Refresh(apply.project, ledger, stack, refreshes=refreshes)
         self._has_removals = any(apply.plan.replacements) or apply.plan.orphans.has_work
         if refreshes:
             self._reading.intact = read_unchecked(apply.project, ledger, stack, apply.plan)
@@ -127,7 +127,7 @@ class HostRecords(ApplyFeature):
         self._trees = UnreadTrees()
         self.recording.recorder.revised = CommandFiles(self.apply.plan, self.recording.recorder.observed).revised
         self._reversals = AppliedReversals(self.recording.ledger.codec)
-        self._steps = AppliedSteps(self.recording.ledger, self.recording.stack)
+        self._steps = StepSignatures(self.recording.ledger, self.recording.stack)
         edit_records(self.recording.ledger, self.recording.stack, self._steps.edit_at_begin(self.apply.plan))
 
     def result_received(self, result: TaskResult) -> None:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _MAX_PATHS = 10
 
 
-class WatchSummary:
+class ObservedSummary:
     """Collects from the results of an apply what its summary must point out."""
 
     def __init__(self) -> None:

@@ -64,7 +64,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import Round, TaskResult
 
 
-class ApplyTracker(PendingTracker):
+class PendingWorkTracker(PendingTracker):
     """Tracks the pending work of an apply. Without a `recording`, it keeps only handlers, as a regular run does."""
 
     _store: PendingStore  # an apply always has one

@@ -54,7 +54,7 @@ _NOT_COMPARED = Comparison(
 )
 
 
-class FirstCheck:
+class Preflight:
     """Compares the hosts of `plan`."""
 
     def __init__(self, plan: Plan, options: ApplyOptions) -> None:

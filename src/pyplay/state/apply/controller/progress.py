@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple, cast
 from pyplay.base.dataclass import replace
 from pyplay.resume.unfinished import RunProgress, unfinished_hosts
 from pyplay.scheduler.state import Phase
-from pyplay.state.apply.controller.pending_work import ApplyTracker
+from pyplay.state.apply.controller.pending_work import PendingWorkTracker
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.removal.api import Reverts, restricting_option
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play, Task
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.run.worker_session import LastingRun
+    from pyplay.run.worker_session import WorkerSession
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer, RunContext
     from pyplay.scheduler.iterator import PlayIterator
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
 
 
-class Supplied(NamedTuple):
+class NewRevision(NamedTuple):
     """The `revision` of an ordinary apply, and its `Revision.identity`.
 
     `read_contents` yields the contents of the revision's files that the plan and the apply have read so far.
@@ -71,7 +71,7 @@ class ApplyProgress(RunProgress):
         source: Where the apply's revision comes from. None if it stores none.
         unreverted: In a rollback, the hosts that have missed a revert.
         working: The hosts of the plan that are not skipped. In a rollback, only those that it returns.
-        way_back: The line of the summary that suggests a rollback or an undo, if any.
+        revert_hint: The line of the summary that suggests a rollback or an undo, if any.
     """
 
     def __init__(
@@ -83,9 +83,9 @@ class ApplyProgress(RunProgress):
         *,
         guard: LoginGuard,
         recording: Recording | None,
-        source: Supplied | Reverts | None = None,
+        source: NewRevision | Reverts | None = None,
     ) -> None:
-        self.pending = ApplyTracker(project, console, playbooks, observer, recording)
+        self.pending = PendingWorkTracker(project, console, playbooks, observer, recording)
         super().__init__(self.pending, playbooks)
         self.project = project
         self.console = console
@@ -106,11 +106,11 @@ class ApplyProgress(RunProgress):
         self.retried: Collection[str] = ()
         self.has_run_all_tasks = False
         self.unreverted: set[str] = set()
-        self.way_back = ""
+        self.revert_hint = ""
         self.removed: list[Removal] = []
         self.edits: list[tuple[str, ...]] = []
         self.scans: list[BaselineUpdate] = []
-        self.before_disconnecting: Callable[[LastingRun], None] | None = None
+        self.before_disconnecting: Callable[[WorkerSession], None] | None = None
 
     @property
     def is_whole_run(self) -> bool:

@@ -10,7 +10,7 @@ from pyplay.ledger.revisions import add_contents, has_revision, save_revision
 from pyplay.ledger.runs import amend
 from pyplay.run.stack_names import playbook_name
 from pyplay.scheduler.bystanders import WithoutHosts
-from pyplay.state.apply.controller.progress import ApplyFeature, Supplied
+from pyplay.state.apply.controller.progress import ApplyFeature, NewRevision
 from pyplay.state.apply.controller.removals import BatchPrune, Removals
 from pyplay.state.plan.model.steps import HostStatus
 from pyplay.state.recording.controller.releases import rollback_command
@@ -57,20 +57,20 @@ class Revisions(ApplyFeature):
                 save_revision(ledger, name, *source.revision.packed())
                 expire_revisions(ledger, self.recording.stack, apply.project.settings.undo_runs)
 
-    def _name_of(self, source: Supplied) -> str:
+    def _name_of(self, source: NewRevision) -> str:
         return self.recording.ledger.codec.digest([self.recording.stack, source.identity], secret=True)
 
     def tasks_ended(self) -> None:
         apply, recorder = self.apply, self.recording.recorder
         has_changed = recorder.changed or recorder.has_observed_files
-        if not (isinstance(apply.source, Supplied) and (has_changed or apply.observer.changed_tasks())):
+        if not (isinstance(apply.source, NewRevision) and (has_changed or apply.observer.changed_tasks())):
             return
         run, workspace = self.recording.run, apply.project.request.workspace
         if command := rollback_command(self.recording.ledger, self.recording.stack, run, workspace):
-            apply.way_back = f"To return to the previous revision: {command}"
+            apply.revert_hint = f"To return to the previous revision: {command}"
         elif has_changed:
             options = f" --workspace {shlex.quote(workspace)}" if workspace else ""
-            apply.way_back = f"To revert its changes: pyplay undo {run}{options}"
+            apply.revert_hint = f"To revert its changes: pyplay undo {run}{options}"
 
     def end(self) -> None:
         apply, hosts = self.apply, self.apply.plan.hosts

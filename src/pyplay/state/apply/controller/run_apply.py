@@ -17,7 +17,7 @@ from pyplay.scheduler.bystanders import WithoutHosts
 from pyplay.state.apply.controller import features
 from pyplay.state.apply.controller.apply_observer import ApplyObserver
 from pyplay.state.apply.controller.baselines import take_baselines
-from pyplay.state.apply.controller.progress import ApplyFeature, ApplyProgress, Supplied
+from pyplay.state.apply.controller.progress import ApplyFeature, ApplyProgress, NewRevision
 from pyplay.state.apply.controller.removals import Removals, hosts_to_retry, hosts_with_removals
 from pyplay.state.apply.controller.revisions import Revisions, RollbackRemovals
 from pyplay.state.apply.controller.stale_plan import record_apply
@@ -71,7 +71,7 @@ def apply_plan(
     locks: Locks | None = None,
     inputs: str,
     fingerprint: str = "",
-    source: Supplied | Reverts | None = None,
+    source: NewRevision | Reverts | None = None,
 ) -> int:
     """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does.
 
@@ -88,7 +88,7 @@ def apply_plan(
         _run_tasks(apply, options, recording, attached)
         for feature in attached:
             feature.tasks_ended()
-        write_summary(project, console, observer, apply.code, recording, way_back=apply.way_back)
+        write_summary(project, console, observer, apply.code, recording, revert_hint=apply.revert_hint)
         _end_pending_work(apply)
         for feature in attached:
             feature.end()

@@ -44,13 +44,13 @@ def write_summary(
     code: int,
     recording: Recording | None = None,
     *,
-    way_back: str = "",
+    revert_hint: str = "",
 ) -> None:
-    """Print the summary of an apply whose tasks ended with `code`. `way_back` suggests how to revert it."""
+    """Print the summary of an apply whose tasks ended with `code`. `revert_hint` suggests how to revert it."""
     if recording is not None and (recording.recorder.changed or recording.recorder.has_observed_files):
         console.write_note(f"Recorded as run {recording.run}.\n")
-    if way_back:
-        console.write_note(one_line(way_back) + "\n")
+    if revert_hint:
+        console.write_note(one_line(revert_hint) + "\n")
     advice = _advice_lines(project, observer) if observer.contradicted else ()
     lines = (*_contradiction_lines(observer), *advice, *_drained_lines(recording), *_summary_lines(observer, code))
     console.write_note("".join(one_line(project.secrets.mask(line)) + "\n" for line in lines))

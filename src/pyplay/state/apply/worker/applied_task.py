@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from pyplay.state.apply.observe.task_watch import TaskWatch
     from pyplay.state.apply.worker.rechecks import PlannedCalls
     from pyplay.state.apply.worker.stopped_hosts import LostReads
-    from pyplay.state.apply.worker.unlisted_removals import RemovalCheck
+    from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
     from pyplay.state.apply.worker.unplanned import PlanExemption
     from pyplay.state.lifecycle.triggers import TaskRunFactory
     from pyplay.state.plan.model.approvals import Approvals
@@ -70,7 +70,7 @@ class AppliedTask(TaskHooks):
         *,
         exemption: PlanExemption,
         action_run: TaskRunFactory | None,
-        removals: RemovalCheck | None,
+        removals: UnlistedRemovals | None,
         planned_calls: PlannedCalls | None,
         lost_reads: LostReads,
         watch: TaskWatch,

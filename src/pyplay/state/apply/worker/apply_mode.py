@@ -24,7 +24,7 @@ from pyplay.state.apply.worker.rechecks import PlannedCalls
 from pyplay.state.apply.worker.skipped_task import skipped_task
 from pyplay.state.apply.worker.stopped_hosts import LostReads
 from pyplay.state.apply.worker.task_checks import compared_plan
-from pyplay.state.apply.worker.unlisted_removals import RemovalCheck
+from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
 from pyplay.state.apply.worker.unplanned import PlanExemption, read_in_apply
 from pyplay.state.plan.model.approvals import Approvals
 from pyplay.state.recording.worker.item_recorder import contacts_host
@@ -72,8 +72,8 @@ class ApplyMode(RunMode):
         return Approvals(self._plan.in_full)
 
     @cached_property
-    def _removals(self) -> RemovalCheck | None:
-        return RemovalCheck(self._approvals) if self._options.strict else None
+    def _removals(self) -> UnlistedRemovals | None:
+        return UnlistedRemovals(self._approvals) if self._options.strict else None
 
     @cached_property
     def _planned_calls(self) -> PlannedCalls | None:

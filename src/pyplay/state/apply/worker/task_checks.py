@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.state.apply.worker.rechecks import PlannedCalls
     from pyplay.state.apply.worker.rereads import Reread
     from pyplay.state.apply.worker.stopped_hosts import LostReads
-    from pyplay.state.apply.worker.unlisted_removals import RemovalCheck
+    from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
     from pyplay.state.apply.worker.unplanned import PlanExemption
     from pyplay.state.plan.model.approvals import Approvals
     from pyplay.state.plan.model.steps import Plan, Step
@@ -107,7 +107,7 @@ class TaskChecks:
     exemption: PlanExemption
     tracker: ReadTracker | None
     rereads: dict[int, Reread]
-    removals: RemovalCheck | None
+    removals: UnlistedRemovals | None
     planned_calls: PlannedCalls | None
     lost_reads: LostReads
     watch: TaskWatch

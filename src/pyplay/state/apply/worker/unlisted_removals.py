@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.parts import RemoteCall
 
 
-class RemovalCheck:
+class UnlistedRemovals:
     """Knows what the hosts of one worker may remove."""
 
     def __init__(self, approvals: Approvals) -> None:

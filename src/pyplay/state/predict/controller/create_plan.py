@@ -70,7 +70,7 @@ from pyplay.state.recording.controller.pending_work import ended_units, in_ledge
 from pyplay.state.recording.controller.plan_drift import warn_of_drift
 from pyplay.state.recording.controller.rollouts import latest_rollouts
 from pyplay.state.recording.controller.sources import sources_of
-from pyplay.state.recording.controller.step_signatures import AppliedSteps
+from pyplay.state.recording.controller.step_signatures import StepSignatures
 from pyplay.state.recording.edit.editing import matches
 from pyplay.state.recording.git import git_of
 from pyplay.state.recording.worker.ledger_view import LedgerView
@@ -146,10 +146,10 @@ def _run_planning(
     only_shown = _is_only_shown(project, view)
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
-        closing(ForecastLog(file.name, outside_calls)) as journal,
-        planned_in_scheduler(project.environment, journal),
+        closing(ForecastLog(file.name, outside_calls)) as forecasts,
+        planned_in_scheduler(project.environment, forecasts),
     ):
-        planner = Planner(builder, journal, trace, standing)
+        planner = Planner(builder, forecasts, trace, standing)
         pending = PendingTracker(EarlyLogins(planner), None, console.warn)
         for host in handlers:
             pending.carry_over(host, handlers[host])
@@ -173,7 +173,7 @@ def _run_planning(
             plays=tuple(rollouts.plays.values()), restarts=rollouts.restarts, unread_sources=unread_sources(project)
         )
         stored = {host: stored_form(handlers[host]) for host in handlers}
-        return replace(builder.build(journal.locations()), overview=overview, pending_handlers=stored)
+        return replace(builder.build(forecasts.locations()), overview=overview, pending_handlers=stored)
 
 
 def _is_only_shown(project: Project, view: LedgerView | None) -> bool:
@@ -233,7 +233,7 @@ class _LedgerPlanning:
 
         # The trace is the evidence for orphans. A rollback goes by its records, and has no doubts to settle.
         trace = Trace(project, None if self._view.holding else partial(self._plan_revision, checkout.root))
-        applied = AppliedSteps(ledger, stack)
+        applied = StepSignatures(ledger, stack)
         plan, standing = self._probe_hosts(playbooks, applied, trace)
 
         contacted = self._machines.machines
@@ -278,7 +278,7 @@ class _LedgerPlanning:
             self._console.write_note(one_line(note) + "\n")
 
     def _probe_hosts(
-        self, playbooks: Sequence[LoadedPlaybook], applied: AppliedSteps, trace: Trace
+        self, playbooks: Sequence[LoadedPlaybook], applied: StepSignatures, trace: Trace
     ) -> tuple[Plan, StandingSteps]:
         """Run the playbooks with the pending work of earlier runs. Return the plan, and what has marked its steps."""
         project, ledger = self._project, self._ledger

@@ -58,10 +58,10 @@ class Planner(Observer):
     """
 
     def __init__(
-        self, builder: PlanBuilder, journal: ForecastLog, trace: Trace | None, standing: StandingSteps | None
+        self, builder: PlanBuilder, forecasts: ForecastLog, trace: Trace | None, standing: StandingSteps | None
     ) -> None:
         self._builder = builder
-        self._journal = journal
+        self._forecasts = forecasts
         self._trace = trace
         self._standing = standing
         self.rollouts = PlannedRollouts()
@@ -135,9 +135,9 @@ class Planner(Observer):
         """Return an earlier task that may provide what `task` lacks, according to the `code` of its error, or ""."""
         if code != "missing-role":
             return self._local_action if code == "missing-file" else ""
-        self._journal.refresh()
+        self._forecasts.refresh()
         names = {"roles", str(task.args.get("name"))}
-        listed = ControllerFiles(self._journal).listed_paths.items()
+        listed = ControllerFiles(self._forecasts).listed_paths.items()
         return self._local_action or first_cause(writer for path, writer in listed if PurePath(path).name in names)
 
     def meta_reached(
@@ -148,12 +148,12 @@ class Planner(Observer):
         self._publish_work()
         if self._first_work and refreshes_inventory(task):
             self._unknown_inventory = f"the inventory that is refreshed after '{self._first_work}'"
-            self._journal.add(CONTROLLER, Effect(task=self._first_work, marks=(REGROUPS,)))
+            self._forecasts.add(CONTROLLER, Effect(task=self._first_work, marks=(REGROUPS,)))
 
     def _publish_work(self) -> None:
         """Tell the workers of the first work. If its result did, timing would decide whether its other hosts see it."""
         if self._first_work:
-            self._journal.add_work(self._first_work)
+            self._forecasts.add_work(self._first_work)
 
     def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
         """Return the `hosts` that are certain to reach a meta task. On the other hosts, the task is left undecided."""
@@ -211,7 +211,9 @@ class Planner(Observer):
         self._uncertainties.clear_handler(host, state)
         if self._trace is not None:
             self._trace.add_result(task, result)
-            self._journal.outside_calls.results.update(result.attachments.outside_results if result.attachments else ())
+            self._forecasts.outside_calls.results.update(
+                result.attachments.outside_results if result.attachments else ()
+            )
         self._note_title(task, result)
         self._add_to_plan(task, result)
         if task.attempt is not None:  # the task is in a retried block

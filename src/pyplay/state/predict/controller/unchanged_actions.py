@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Task
     from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.state.recording.controller.step_signatures import AppliedSteps
+    from pyplay.state.recording.controller.step_signatures import StepSignatures
     from pyplay.state.recording.worker.attachments import Signature
     from pyplay.tasks.contract.messages import TaskResult
 
@@ -64,7 +64,7 @@ class StandingSteps:
     On the `owing` hosts, a run or an undo has left handlers pending, so no handler is as in the last apply.
     """
 
-    def __init__(self, applied: AppliedSteps, owing: Collection[str]) -> None:
+    def __init__(self, applied: StepSignatures, owing: Collection[str]) -> None:
         self._applied = applied
         self._owing = owing
         self.guards = Guards(owing)

@@ -39,13 +39,13 @@ class Writer(NamedTuple):
 
 
 class ControllerFiles:
-    """The controller's files after the tasks in `journal`. Paths are those of `inputs.watching_paths`."""
+    """The controller's files after the tasks in `forecasts`. Paths are those of `inputs.watching_paths`."""
 
-    def __init__(self, journal: ForecastLog) -> None:
-        self._journal = journal
-        self.earlier_work = journal.earlier_work
-        self._possible = journal.forecast(CONTROLLER)
-        self._listed = journal.forecast(LISTED_WRITES)
+    def __init__(self, forecasts: ForecastLog) -> None:
+        self._forecasts = forecasts
+        self.earlier_work = forecasts.earlier_work
+        self._possible = forecasts.forecast(CONTROLLER)
+        self._listed = forecasts.forecast(LISTED_WRITES)
 
     @property
     def has_changes(self) -> bool:
@@ -60,7 +60,7 @@ class ControllerFiles:
     def add_write(self, writer: str, paths: Collection[str]) -> None:
         """Tell later tasks that `writer`, which is no task, creates or changes `paths`."""
         for name in (CONTROLLER, LISTED_WRITES):
-            self._journal.add(name, Effect(task=writer, paths=tuple(paths)))
+            self._forecasts.add(name, Effect(task=writer, paths=tuple(paths)))
 
     def any_writer(self, paths: Collection[str] = ()) -> Writer | None:
         """Return a task that may change any file, for a plugin that may read any.

@@ -125,7 +125,7 @@ class ExpectedItem:
             if outcome.preview.changes:
                 self._probe.expect(outcome.preview.resources)
         if self._step.is_uncertain and refresh_options(self._item.arguments or {}):
-            self._probe.journal.add(self._probe.machine(), Effect(task=self._task.label, marks=(REFRESHED,)))
+            self._probe.forecasts.add(self._probe.machine(), Effect(task=self._task.label, marks=(REFRESHED,)))
 
     def _followed_task(self, cause: str) -> str:
         """Return the earlier task because of which the step is not certain. The plan's text names it."""
@@ -315,7 +315,7 @@ class Reevaluation:
         if not any(step.resources):  # only its arguments tell what it depends on
             return is_read_outdated(self._task, self._item.arguments or {}, self._probe.forecast)
         # A path that is missing now may be among the files that an earlier task leaves, as in a new user's home.
-        unlisted = self._probe.journal.forecast(unlisted_files_of(self._probe.machine()))
+        unlisted = self._probe.forecasts.forecast(unlisted_files_of(self._probe.machine()))
         missing_paths = [each.id.identity for each in step.managed if each.id.kind == "path" and not each.before]
         if any(map(unlisted.writes, missing_paths)):
             return True

@@ -1,10 +1,10 @@
 """The forecasts of all machines, which the workers of a plan share.
 
 With `delegate_to`, any worker may plan a task on any machine. Workers therefore append each `Effect` to one file, the
-journal, under the name of its machine. Each record is one `write` in append mode, so the workers need no lock between
+log, under the name of its machine. Each record is one `write` in append mode, so the workers need no lock between
 them. A worker unpickles only the records of the machines that it asks about.
 
-Any text will do as the name of a forecast. So the journal also carries what is not about a machine, under names such as
+Any text will do as the name of a forecast. So the log also carries what is not about a machine, under names such as
 `variables of web1`.
 """
 
@@ -40,7 +40,7 @@ def unlisted_files_of(machine: str) -> str:
 
 
 class ForecastLog:
-    """Reads and writes the journal at `path`, which only the processes of this plan can open.
+    """Reads and writes the log at `path`, which only the processes of this plan can open.
 
     Inventory names share one forecast if they have the same location, that is, the same SSH address and options.
     """
@@ -144,7 +144,7 @@ def _record(key: bytes, value: object) -> bytes:
 
 
 class _JournalFile:
-    """The journal's file, which is on the controller even if the worker is not."""
+    """The log's file, which is on the controller even if the worker is not."""
 
     UNAWAITED = ("append",)  # a cluster's worker does not wait for the controller's reply to these methods
 

@@ -64,7 +64,9 @@ class ItemDraft:
     @property
     def effects(self) -> Effects:
         """Adds what the task will change to the forecast, against which later tasks are planned."""
-        return Effects(self.probe.journal, self.item.task, self.probe.machine(), self.item.play.basedir, self.item.host)
+        return Effects(
+            self.probe.forecasts, self.item.task, self.probe.machine(), self.item.play.basedir, self.item.host
+        )
 
     @property
     def shape(self) -> ResultShape:
@@ -141,7 +143,7 @@ class ItemDraft:
         task = self.item.task
         names = [task.register, *(task.args if traits_of(task.resolved_action).is_set_fact else ())]
         if marks := tuple(GUESSED + name for name in names if isinstance(name, str)):
-            self.probe.journal.add(variables_of(self.item.host), Effect(task=cause, marks=marks))
+            self.probe.forecasts.add(variables_of(self.item.host), Effect(task=cause, marks=marks))
 
     def mark_variables(self, mark: str) -> None:
         """Tell later tasks that the host may get variables or facts of unknown names, so an undefined one may exist."""
@@ -168,10 +170,10 @@ class Effects:
     machine's forecast holds such effects (see `plan.model.forecast`). If a task's changes are known, they are added as
     they are. Otherwise the worst case is added: for a command, that anything on the machine may have changed.
 
-    `journal` shares the effects with the other workers. `basedir` is the directory of the task's playbook.
+    `forecasts` shares the effects with the other workers. `basedir` is the directory of the task's playbook.
     """
 
-    journal: ForecastLog
+    forecasts: ForecastLog
     task: Task
     machine: str
     basedir: str
@@ -179,7 +181,7 @@ class Effects:
 
     def mark(self, machine: str, *marks: str) -> None:
         """Add flags to the forecast of `machine`. `marks` are constants from `plan.model.forecast`, such as OPAQUE."""
-        self.journal.add(machine, Effect(task=self.task.label, marks=marks))
+        self.forecasts.add(machine, Effect(task=self.task.label, marks=marks))
 
     def add_planned(self, step: Step, args: ModuleOptions) -> None:
         """Add the predicted effects of `step`. If they are not known, add its worst-case effect."""
@@ -190,7 +192,7 @@ class Effects:
         if changing:
             # Some changes, such as installing a package, may alter anything else on the machine.
             marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
-            self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks))
+            self.forecasts.add(self.machine, Effect(task=step.name, resources=changing, marks=marks))
             if any(resource.endpoint for resource in changing):  # an object in a cloud may be a new host
                 self.mark(CONTROLLER, PROVISIONS)
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
@@ -203,16 +205,16 @@ class Effects:
         if paths:
             is_unseen = traits.never_changed(self.task) and not step.counts_as_work
             marks = (REFRESHED, UNSEEN) if is_unseen else (REFRESHED,)
-            self.journal.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
+            self.forecasts.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
         return bool(paths)
 
     def add_possible(self, args: ModuleOptions) -> None:
         """Add the worst-case effect that the task may have when it runs with the arguments `args`."""
         action = traits_of(self.task.resolved_action)
         if (download := self._download(args)) is not None:  # it writes on the controller, not on its host
-            self.journal.add(CONTROLLER, download)
+            self.forecasts.add(CONTROLLER, download)
             return
-        self.journal.add(self.machine, traits.possible_effect(self.task, args))
+        self.forecasts.add(self.machine, traits.possible_effect(self.task, args))
         # It may be a cloud module. A host that cannot be reached now may then exist by the time of its play.
         if self.machine == CONTROLLER and action.is_third_party:
             self.mark(CONTROLLER, PROVISIONS)
@@ -227,7 +229,7 @@ class Effects:
             return
         paths = download.paths if download else self._listed_paths(step, args)
         if paths:
-            self.journal.add(LISTED_WRITES, Effect(task=step.name, paths=paths))
+            self.forecasts.add(LISTED_WRITES, Effect(task=step.name, paths=paths))
 
     def add_unlisted_files(self, step: Step, args: ModuleOptions) -> None:
         """Note where `step` may leave files that it does not name: in a new home, or at a third-party module's path."""
@@ -236,7 +238,7 @@ class Effects:
         if traits_of(self.task.resolved_action).is_third_party and not step.managed:
             paths += traits.paths_in(args)
         if paths:
-            self.journal.add(unlisted_files_of(self.machine), Effect(task=step.name, paths=tuple(paths)))
+            self.forecasts.add(unlisted_files_of(self.machine), Effect(task=step.name, paths=tuple(paths)))
 
     def _listed_paths(self, step: Step, args: ModuleOptions) -> tuple[str, ...]:
         resources = [each for each in (*step.resources, *step.outlook.preview) if each.change is not Change.READ]

@@ -67,12 +67,12 @@ class _Provisional(Exception):  # noqa: N818  # no error
 
 
 @contextmanager
-def planned_in_scheduler(environment: TemplateEnvironment, journal: ForecastLog) -> Generator[None]:
-    """During the block, the controller's own reads, as for `hosts` and `vars_files`, take `journal` into account."""
+def planned_in_scheduler(environment: TemplateEnvironment, forecasts: ForecastLog) -> Generator[None]:
+    """During the block, the controller's own reads, as for `hosts` and `vars_files`, take `forecasts` into account."""
 
     def read(call: Call, compute: Callable[[], Any]) -> Any:
-        journal.refresh()
-        return planned_result(call, compute, journal, has_preview=False)
+        forecasts.refresh()
+        return planned_result(call, compute, forecasts, has_preview=False)
 
     before = environment.reader
     environment.reader = read
@@ -82,15 +82,15 @@ def planned_in_scheduler(environment: TemplateEnvironment, journal: ForecastLog)
         environment.reader = before
 
 
-def planned_result(call: Call, compute: Callable[[], Any], journal: ForecastLog, *, has_preview: bool = True) -> Any:
+def planned_result(call: Call, compute: Callable[[], Any], forecasts: ForecastLog, *, has_preview: bool = True) -> Any:
     """Return the result of `call`. Raises UnknownUseError if only the apply can know it.
 
     A caller that has no preview gets the present value, unless the plan lists a change that affects it.
     """
     if call.kind == "lookup":
         _require_known_terms(call)
-    files = ControllerFiles(journal)
-    result = _result_after(files, call, partial(journal.outside_calls.lookup, call, compute), has_preview=has_preview)
+    files = ControllerFiles(forecasts)
+    result = _result_after(files, call, partial(forecasts.outside_calls.lookup, call, compute), has_preview=has_preview)
     if files.earlier_work and is_observation(call):
         read_again(call)
     return result

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def plan_mode(
-    journal: str,
+    forecasts: str,
     ledger_view: LedgerView | None = None,
     *,
     only_shown: bool,
@@ -20,12 +20,12 @@ def plan_mode(
 ) -> RunMode:
     """Return the mode that makes a plan. With a ledger, it also logs what tasks read, which a prune needs.
 
-    `journal` is the path of the file through which workers share the predicted effects of their tasks. `only_shown`
+    `forecasts` is the path of the file through which workers share the predicted effects of their tasks. `only_shown`
     means that the plan will be neither saved nor applied, so the data that only an apply needs is left out.
     `earlier_results` are for the plan of a revision: see `outside_calls`.
     """
     from pyplay.state.predict.worker.plan_mode import PlanMode  # noqa: PLC0415  # only the workers need it
     from pyplay.state.recording.worker.task_reads import ReadLoggingMode  # noqa: PLC0415
 
-    mode = PlanMode(journal, ledger_view, only_shown=only_shown, earlier_results=earlier_results)
+    mode = PlanMode(forecasts, ledger_view, only_shown=only_shown, earlier_results=earlier_results)
     return mode if ledger_view is None else ReadLoggingMode(mode)

@@ -68,7 +68,7 @@ _SUMMARY_KEYS = ("changed", "skipped", "warnings", "deprecations")
 
 
 class PlanMode(RunMode):
-    """Plans tasks. `journal` is the path of the initially empty file through which workers share their predictions.
+    """Plans tasks. `forecasts` is the path of the initially empty file through which workers share their predictions.
 
     `only_shown` means that the plan will not be saved or applied, so the data that only an apply needs is left out.
     `earlier_results` are for the plan of a revision: see `outside_calls`.
@@ -76,13 +76,13 @@ class PlanMode(RunMode):
 
     def __init__(
         self,
-        journal: str,
+        forecasts: str,
         ledger_view: LedgerView | None = None,
         *,
         only_shown: bool = False,
         earlier_results: Mapping[str, str] | None = None,
     ) -> None:
-        self._path = journal
+        self._path = forecasts
         self._earlier_results = earlier_results
         self.ledger_view = ledger_view
         self._only_shown = only_shown
@@ -91,17 +91,17 @@ class PlanMode(RunMode):
         self._rounds: dict[str, PlanRound] = {}  # by host: its latest round
 
     @cached_property
-    def _journal(self) -> ForecastLog:
+    def _forecasts(self) -> ForecastLog:
         return ForecastLog(self._path, OutsideCalls(self._earlier_results))
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
         """Return the result of a lookup, filter or test. Raises UnknownUseError if only the apply can know it."""
         self._early_answers.note_read(call)
-        return planned_result(call, compute, self._journal)
+        return planned_result(call, compute, self._forecasts)
 
     def begin(self, work: Round) -> None:
         """Remember the scheduler's uncertainties about the hosts in `work`, and read the other workers' predictions."""
-        self._journal.refresh()
+        self._forecasts.refresh()
         if self.ledger_view is not None:
             self.ledger_view.reads.begin(work.hosts)
         if isinstance(work, PlanRound):
@@ -120,9 +120,9 @@ class PlanMode(RunMode):
             # Do without look-ahead, whose gate starts items early. Lifecycle rules depend on the earlier items.
             gate = NO_GATE
             plan_action = partial(self._planned, None)  # the tasks of an `action_trigger` get no ledger
-            setup = _ItemSetup(self._journal, routes={}, only_shown=False, action_run=plan_action)
+            setup = _ItemSetup(self._forecasts, routes={}, only_shown=False, action_run=plan_action)
         else:
-            setup = _ItemSetup(self._journal, self._routes, self._only_shown, action_run=None)
+            setup = _ItemSetup(self._forecasts, self._routes, self._only_shown, action_run=None)
         run = TaskRun(context, task, host, gate)
         planned = partial(_PlannedTask, ledger_view=ledger_view, work=self._rounds[host], setup=setup)
         return WatchedTask(run, planned) if ledger_view and ledger_view.notes_variable_reads else planned(run)
@@ -137,7 +137,7 @@ class _ItemSetup(NamedTuple):
         action_run: Plans the tasks of an `action_trigger`. None switches all lifecycle handling off.
     """
 
-    journal: ForecastLog
+    forecasts: ForecastLog
     routes: dict[str, object]
     only_shown: bool
     action_run: TaskRunFactory | None
@@ -187,16 +187,16 @@ class _PlannedTask(TaskHooks):
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))
             run.base = run.base.with_vars(self._failure_vars)
         # After an undecided `add_host` or `group_by`, or a refresh of the inventory, the groups are unknown.
-        if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
+        if cause := setup.forecasts.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the inventory groups that '{cause}' may change", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
         self._guessed_after = ""  # a task that has not run, if it may change a variable that this one has read
-        self._variables = setup.journal.forecast(variables_of(run.host))  # marks the guessed variables
-        files = VariableFiles(setup.journal)
+        self._variables = setup.forecasts.forecast(variables_of(run.host))  # marks the guessed variables
+        files = VariableFiles(setup.forecasts)
         writer = files.writer(run.play)
         self._variable_files = files if writer else None
         if writer and not self._variables.task_with_mark(NEW_FACTS):  # the file may get new variables, too
-            setup.journal.add(variables_of(run.host), Effect(task=writer, marks=(NEW_FACTS,)))
+            setup.forecasts.add(variables_of(run.host), Effect(task=writer, marks=(NEW_FACTS,)))
         if writer or self._variables.marks:
             run.base = watched(run.base, self._note_read)
 
@@ -220,7 +220,7 @@ class _PlannedTask(TaskHooks):
         attachments = (finished.attachments or Attachments())._replace(
             signatures=tuple(item.signature for item in self._items.values() if item.signature),
             skipped_items=tuple(self._skipped_items()),
-            outside_results=self._setup.journal.outside_calls.take_results(),
+            outside_results=self._setup.forecasts.outside_calls.take_results(),
         )
         return replace(finished, attachments=attachments) if any(attachments) else finished
 
@@ -237,7 +237,7 @@ class _PlannedTask(TaskHooks):
         recorder.only_shown = setup.only_shown
         if not self._items_known:
             recorder.position = WHOLE_TASK
-        probe = ItemProbe(recorder, setup.journal, self._wait_for_earlier_items, setup.routes)
+        probe = ItemProbe(recorder, setup.forecasts, self._wait_for_earlier_items, setup.routes)
         uncertainty = self._conditions.uncertainty
         is_expected = None if self._conditions.may_break else self._is_expected  # `break_when` may have ended the loop
         reach = Reach(is_certain=uncertainty is None, expected=is_expected)
@@ -261,7 +261,7 @@ class _PlannedTask(TaskHooks):
         """Tell later items if this one does some work. Wake the next item, if it has been started ahead of its turn."""
         next_position = len(self._run.outcomes)
         if self._run.task.loop is not None and any(step.may_outdate_reads for step in steps_of(self._run.outcomes[-1])):
-            self._setup.journal.add_work(self._run.task.label)
+            self._setup.forecasts.add_work(self._run.task.label)
         if turn := self._positions.pop(next_position, None):
             turn.set()
 
@@ -294,7 +294,7 @@ class _PlannedTask(TaskHooks):
     def _uncertainty_after(self, error: AuthorError) -> Uncertainty | None:
         """Return why the real run may not hit `error`, or None if it is certain to."""
         return self._conditions.uncertainty or uncertainty_about(
-            error, self._setup.journal.forecast(variables_of(self._run.host)), self._guessed_after
+            error, self._setup.forecasts.forecast(variables_of(self._run.host)), self._guessed_after
         )
 
     def _for_controller(self, finished: TaskResult) -> TaskResult:

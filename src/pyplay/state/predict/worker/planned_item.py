@@ -146,7 +146,7 @@ class PlannedItem:
     @property
     def _variables_forecast(self) -> Forecast:
         """What earlier tasks may do to the host's variables, as opposed to its machine."""
-        return self._probe.journal.forecast(variables_of(self._item.host))
+        return self._probe.forecasts.forecast(variables_of(self._item.host))
 
     # -- whether it runs -----------------------------------------------------------------------------------------
 
@@ -188,7 +188,7 @@ class PlannedItem:
             draft.step = replace(step, irreversible=self._is_irreversible(step, args))
         is_command = step is not None and not step.is_idle and traits_of(step.action).runs_command
         if is_command and self._probe.machine() == CONTROLLER:
-            add_command(self._probe.journal, self._item.task.label, self._item.arguments or self._item.task.args)
+            add_command(self._probe.forecasts, self._item.task.label, self._item.arguments or self._item.task.args)
         if draft.step is not None:
             draft.step = await with_revoked_access(draft.step, self._probe)
             draft.step = await with_readable_files(with_shown_arguments(draft.step, self._item), self._probe)
@@ -360,7 +360,7 @@ class PlannedItem:
             forecast,
             read_only=read_only,
             unsure=probe.unsure,
-            earlier_work=probe.journal.earlier_work,
+            earlier_work=probe.forecasts.earlier_work,
         )
         answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `judge` needs that
         answer = self._conclude(args, self._recorder.with_owed_change(answer), judgement)

@@ -124,7 +124,7 @@ class PlannedLifecycle:
         if removed_ids and not self._recorder.rules.get(CREATE_FIRST):  # tell later tasks what goes away
             entries = ledger_view.lifecycle.entries(scope).values()
             effect = effect_of_removing(self._item.task.label, removed_ids, entries)
-            self._probe.journal.add(self._probe.machine(), effect)
+            self._probe.forecasts.add(self._probe.machine(), effect)
         if is_data and PREDICTED_RESULT_KEY in result:  # its `output` is known although the rest is not
             predicted = result[PREDICTED_RESULT_KEY]
             members = {**predicted.members, "output": answer["output"]}

@@ -131,7 +131,7 @@ class Previewer:
             limit = self._assumptions.call(timeout_of, templar, task) if task.timeout is not None else None
             call = extra_call(self._probe, templar, args, diff=False, check_mode=check_mode)
             async with asyncio.timeout(limit or _MAX_READ_SECONDS):
-                answer = await self._probe.journal.outside_calls.action(call, action_of(task.resolved_action))
+                answer = await self._probe.forecasts.outside_calls.action(call, action_of(task.resolved_action))
             return None if answer.get("skipped") else add_standard_keys(answer)
         return None
 

@@ -85,7 +85,7 @@ class ItemProbe:
     Look-ahead may send the probe before earlier items are planned. The function `turn` takes a loop position, and waits
     until the items before that position have recorded their effects.
 
-    `journal` has the forecasts of all machines. `routes` holds, by host, the last connection and become options that
+    `forecasts` has the forecasts of all machines. `routes` holds, by host, the last connection and become options that
     worked.
 
     Attributes:
@@ -103,12 +103,12 @@ class ItemProbe:
     def __init__(
         self,
         recorder: ItemRecorder,
-        journal: ForecastLog,
+        forecasts: ForecastLog,
         turn: Callable[[int], Awaitable[None]],
         routes: dict[str, object],
     ) -> None:
         self.recorder = recorder
-        self.journal = journal
+        self.forecasts = forecasts
         self._item = recorder.item
         self._wait_for_turn = turn
         self._routes = routes
@@ -134,16 +134,16 @@ class ItemProbe:
     def forecast(self) -> Forecast:
         """The predicted effects of the earlier steps on the item's machine."""
         # While all forecasts are empty, any will do. This avoids `machine`, which has to read variables.
-        return self.journal.forecast(CONTROLLER if self.journal.is_empty else self.machine())
+        return self.forecasts.forecast(CONTROLLER if self.forecasts.is_empty else self.machine())
 
     def machine(self) -> str:
-        """Return the name of the item's machine, and make sure that the journal knows where it is."""
+        """Return the name of the item's machine, and make sure that the log knows where it is."""
         machine = self.recorder.machine()
-        if machine != CONTROLLER and not self.journal.is_located(machine):
+        if machine != CONTROLLER and not self.forecasts.is_located(machine):
             with suppress(AuthorError):
                 item = self._item
                 target_templar = item.context.variables.templar(item.target, item.play, item.task)
-                self.journal.locate(machine, _location(target_templar))
+                self.forecasts.locate(machine, _location(target_templar))
         return machine
 
     def in_turn(self, resources: Iterable[Resource]) -> InTurn:
@@ -166,7 +166,7 @@ class ItemProbe:
             task = self._item.task
             host = self._item.host
             effect = Effect(task=task.label, expected=expected, author=Author(task.address, host))
-            self.journal.add(self.machine(), effect)
+            self.forecasts.add(self.machine(), effect)
 
     def action_options(self, templar: Templar, asked: ActionOptions) -> ActionOptions:
         """Force check mode, except for a read-only task that no change precedes."""
@@ -186,7 +186,7 @@ class ItemProbe:
         view = self.recorder.ledger_view
         if view and view.holding and (reverts := tuple(view.holding.reverts_before(self._item, self.machine))):
             marks = (OPAQUE,) if any(each.opaque for each in reverts) else ()
-            self.journal.add(self.machine(), Effect(task=_REVERTS, resources=reverts, expected=reverts, marks=marks))
+            self.forecasts.add(self.machine(), Effect(task=_REVERTS, resources=reverts, expected=reverts, marks=marks))
 
     def _is_needed_read(self) -> bool:
         """Whether the item is a command that only reads, and whose result later tasks may use.
@@ -279,8 +279,8 @@ class ItemProbe:
             await cast("TaskRemote", call.remote).reach()
         # The playbook expects that this host may not be up yet, so an earlier task on the controller may start it.
         if traits_of(task.resolved_action).name == "wait_for_connection" and self.files.has_changes:
-            starter = self.journal.forecast(CONTROLLER).first
-            self.journal.add(self.machine(), Effect(task=starter, marks=(PROVISIONS,)))
+            starter = self.forecasts.forecast(CONTROLLER).first
+            self.forecasts.add(self.machine(), Effect(task=starter, marks=(PROVISIONS,)))
         if not traits.always_runs(task, args):
             return traits_of(task.resolved_action).waits  # a plan never waits
         # From here on, the task runs in every apply, as a command without `creates` does.
@@ -293,7 +293,7 @@ class ItemProbe:
 
     async def run_action(self, call: ActionCall) -> dict[str, Any]:
         """Run the action. A file with partly unknown content is probed with the known part."""
-        return await self.journal.outside_calls.action(call, self._run_action)
+        return await self.forecasts.outside_calls.action(call, self._run_action)
 
     async def _run_action(self, call: ActionCall) -> dict[str, Any]:
         if unknown_in(call.args.get("validate")) is not None:  # check mode does not validate
@@ -306,7 +306,7 @@ class ItemProbe:
             return answer
         with self.watching_sources():
             if is_transfer(call.task.resolved_action) and call.check_mode and unknown_in(call.args) is None:
-                answer, self.transfer = await probe_transfer(call, self.recorder, self.journal)
+                answer, self.transfer = await probe_transfer(call, self.recorder, self.forecasts)
             else:
                 answer, self.unknown_content = await run_with_known_content(call)
         facts = answer.get("ansible_facts")
@@ -333,7 +333,7 @@ class ItemProbe:
         self._defer_if_lines_removed(answer)
         # With `backup: true`, the real run saves the device's configuration to a file, which a later task may read.
         if backup_path := answer.pop(UNWRITTEN_BACKUP, None):
-            self.journal.add(CONTROLLER, Effect(task=call.task.label, paths=(backup_path,)))
+            self.forecasts.add(CONTROLLER, Effect(task=call.task.label, paths=(backup_path,)))
         return answer
 
     def _defer_if_commands_unknown(self, device: Device, call: ActionCall, answer: Result) -> None:
@@ -365,13 +365,13 @@ class ItemProbe:
     @property
     def removed_lines(self) -> RemovedLines:
         """What the earlier steps remove from the item's network device."""
-        return RemovedLines(self.journal, self._item.target)
+        return RemovedLines(self.forecasts, self._item.target)
 
     def _defer_if_source_changes(self, call: ActionCall, answer: Result) -> None:
         """Leave a device's item undecided if an earlier task may write its `src`, as a `template` on localhost does."""
         # The plugin finds `src` by itself, so any file of that name that an earlier task writes may be the one.
         if isinstance(source := call.args.get("src"), str):
-            controller = self.journal.forecast(CONTROLLER)
+            controller = self.forecasts.forecast(CONTROLLER)
             name = "/" + source.rpartition("/")[2]
             cause = first_cause(task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
             if not cause and answer.get("failed"):
@@ -382,7 +382,7 @@ class ItemProbe:
     def defer_if_fixable(self, error: Exception) -> None:
         """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
         forecast = self.forecast
-        controller = self.journal.forecast(CONTROLLER)
+        controller = self.forecasts.forecast(CONTROLLER)
         opaque = forecast.task_with_mark(OPAQUE)
         if isinstance(error, (ActionFailed, TemplateError)):  # a source file on the controller may not exist yet
             writer = self.files.writer_of_sources(self.source_paths, has_failed=True)
@@ -395,19 +395,19 @@ class ItemProbe:
             provisioner = forecast.task_with_mark(PROVISIONS) or controller.task_with_mark(PROVISIONS)
             cause = opaque or forecast.changes_kind("user") or provisioner
             if cause:  # later tasks need not try
-                self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
+                self.forecasts.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
         if cause:
             Unknown(f"the effect of '{cause}'; currently: {error}").refuse()
 
     @property
     def files(self) -> ControllerFiles:
         """What the earlier steps do to the controller's files."""
-        return ControllerFiles(self.journal)
+        return ControllerFiles(self.forecasts)
 
     @property
     def temporary_paths(self) -> TemporaryPaths:
         """What the earlier steps leave in the temporary directories of the item's machine."""
-        return TemporaryPaths(self.journal, self.machine())
+        return TemporaryPaths(self.forecasts, self.machine())
 
     def watching_sources(self) -> AbstractContextManager[None]:
         """Return a context that fills `source_paths`, if the item's action takes files from the controller."""
@@ -496,7 +496,7 @@ def _location(templar: Templar) -> str:
     return "\n".join(map(str, parts))
 
 
-async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: ForecastLog) -> tuple[Result, Transfer]:
+async def probe_transfer(call: ActionCall, recorder: ItemRecorder, forecasts: ForecastLog) -> tuple[Result, Transfer]:
     """Return the answer of `call` in check mode, and its transfer. Raises ActionFailed."""
     connection, become = await call.remote.route()
     recorder.claimant.take_route(connection, become)
@@ -507,14 +507,14 @@ async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: Fore
         ends.append(CONTROLLER)
     if isinstance(dest, str) and not (pulls or call.delegate or connection.kind == "local"):
         # No module runs on the host that could be told of the links which earlier tasks will set.
-        real = journal.forecast(ends[0]).through_links(dest + "/").removesuffix("/")
+        real = forecasts.forecast(ends[0]).through_links(dest + "/").removesuffix("/")
         call = replace(call, args={**call.args, "dest": real})
     answer, transfer = await dry_run(call.task.resolved_action, call)
-    is_untouched = not any(each.first or each.task_with_mark(UNSEEN) for each in map(journal.forecast, ends))
+    is_untouched = not any(each.first or each.task_with_mark(UNSEEN) for each in map(forecasts.forecast, ends))
     is_source_final = is_untouched
     if transfer.source:
         inputs.note_path(transfer.source, is_listed=True)
-        files = ControllerFiles(journal)
+        files = ControllerFiles(forecasts)
         is_source_final = files.writer_of([inputs.abspath(transfer.source) + "/"]) is None
         if files.has_changes and not (is_source_final or answer.get("failed")):
             answer["changed"] = True  # rsync goes by times, so it sends even what is built with the same content
@@ -526,14 +526,14 @@ async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: Fore
 
 
 class TemporaryPaths:
-    """The temporary directories of `machine`. Each has a forecast of its own in `journal`.
+    """The temporary directories of `machine`. Each has a forecast of its own in `forecasts`.
 
     A write to `{{ tmp.path }}/key` counts as no change. But a task that the plan lists may have left a link there, as
     `unarchive` or a command may. Later writes below the paths which that task names are therefore listed, too.
     """
 
-    def __init__(self, journal: ForecastLog, machine: str) -> None:
-        self._journal = journal
+    def __init__(self, forecasts: ForecastLog, machine: str) -> None:
+        self._forecasts = forecasts
         self._machine = machine
 
     def add_work(self, task: Task, args: ModuleOptions) -> None:
@@ -548,7 +548,7 @@ class TemporaryPaths:
             ):
                 path = posixpath.normpath(value.text) if is_temporary_path(value) else TEMPORARY_PATH
                 effect = Effect(task=task.label, paths=(path + "/",), resources=_link_at(path, task, args))
-                self._journal.add(self._name_of(value), effect)
+                self._forecasts.add(self._name_of(value), effect)
 
     def may_lead_out(self, args: ModuleOptions) -> bool:
         """Whether a path among `args` may go through a link in a temporary directory."""
@@ -564,7 +564,7 @@ class TemporaryPaths:
         return path if path.startswith("/") else value
 
     def _forecast_of(self, path: Unknown) -> Forecast:
-        return self._journal.forecast(self._name_of(path))
+        return self._forecasts.forecast(self._name_of(path))
 
     def _name_of(self, path: Unknown) -> str:
         return f"{path.reason} on {self._machine}"  # the reason names the `tempfile` task

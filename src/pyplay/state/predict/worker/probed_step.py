@@ -156,7 +156,7 @@ def _conclude_read(draft: ItemDraft, args: ModuleOptions, answer: dict[str, Any]
         names = fact_names_in(answer)
         draft.set_unknown([*names, *traits.fact_names(draft.item.task, args)], unknown.derived(defined=True))
         return {PREDICTED_RESULT_KEY: unknown}
-    follows_work = gathers_facts and bool(draft.probe.journal.earlier_work)
+    follows_work = gathers_facts and bool(draft.probe.forecasts.earlier_work)
     if follows_work:
         read_clock_again()
     draft.step = draft.new_step(Verdict.READ, answer=to_stored(answer), calls=(), follows_work=follows_work)

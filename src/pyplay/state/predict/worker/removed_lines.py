@@ -27,10 +27,10 @@ _PORT = re.compile(r"\b([A-Za-z]{2})[A-Za-z-]*(\d[\d/.:]*)")  # `Gi0/1` is short
 
 
 class RemovedLines:
-    """The lines that the tasks planned so far remove from `device`. `journal` shares them with the other workers."""
+    """The lines that the tasks planned so far remove from `device`. `forecasts` shares them with the other workers."""
 
-    def __init__(self, journal: ForecastLog, device: str) -> None:
-        self._journal = journal
+    def __init__(self, forecasts: ForecastLog, device: str) -> None:
+        self._forecasts = forecasts
         # The names of three forecasts. Their marks are the lines that are removed, all lines, and the switched ports.
         self._removed = f"removals of {device}"
         self._set = f"lines of {device}"
@@ -42,7 +42,7 @@ class RemovedLines:
         removed = [removal for line in sorted(lines) for removal in _REMOVAL.findall(line)]
         for name, marks in ((self._removed, removed), (self._set, lines), (self._switched, _switched_ports(lines))):
             if marks:
-                self._journal.add(name, Effect(task=task, marks=tuple(marks)))
+                self._forecasts.add(name, Effect(task=task, marks=tuple(marks)))
 
     def remover_of(self, arguments: object, commands: object) -> str:
         """Return an earlier task that undoes something which `arguments` ask for, or "".
@@ -50,7 +50,7 @@ class RemovedLines:
         `commands` are what a task with these arguments would send to the device as it is now.
         """
         lines = _lines(arguments)
-        forecast = self._journal.forecast
+        forecast = self._forecasts.forecast
         asked = {line.removeprefix("set ") for line in lines}
         for line, task in forecast(self._removed).marks.items():
             if _is_asked_for(line, asked):

@@ -66,7 +66,7 @@ def tolerating_errors(probe: ItemProbe) -> Generator[None]:
         with suppress(ActionFailed, AuthorError, BecomeError, BlockingLookup, RunnerError, TimeoutError):
             yield
     except HostUnreachable:  # note that, so that later undecided tasks do not try again
-        probe.journal.add(probe.machine(), Effect(task=probe.recorder.item.task.label, marks=(SILENT,)))
+        probe.forecasts.add(probe.machine(), Effect(task=probe.recorder.item.task.label, marks=(SILENT,)))
 
 
 async def with_probes(step: Step, probe: ItemProbe) -> Step:
@@ -82,7 +82,7 @@ async def _probed(step: Step, probe: ItemProbe) -> Step:
     item = probe.recorder.item
     claimant = probe.recorder.claimant
     call = extra_call(probe, item.templar(), item.arguments or {}, diff=False)
-    source_may_change = probe.journal.forecast(CONTROLLER).first  # an earlier task writes on the controller
+    source_may_change = probe.forecasts.forecast(CONTROLLER).first  # an earlier task writes on the controller
     probes = await _observe(call, probe.forecast, reads_source=not source_may_change)
     if not probes:
         return step

@@ -31,17 +31,17 @@ _DIRECTORIES = ("group_vars", "host_vars")
 _WORDS = "words of commands on the controller"  # the name of a forecast that has them as its marks
 
 
-def add_command(journal: ForecastLog, task: str, args: ModuleOptions) -> None:
+def add_command(forecasts: ForecastLog, task: str, args: ModuleOptions) -> None:
     """Note which files the command of `task` may name. It runs on the controller."""
-    journal.add(_WORDS, Effect(task=task, marks=tuple(re.findall(r"[\w.-]+", str(to_stored(args))))))
+    forecasts.add(_WORDS, Effect(task=task, marks=tuple(re.findall(r"[\w.-]+", str(to_stored(args))))))
 
 
 class VariableFiles:
-    """The files of variables after the tasks in `journal`."""
+    """The files of variables after the tasks in `forecasts`."""
 
-    def __init__(self, journal: ForecastLog) -> None:
-        self._files = ControllerFiles(journal)
-        self._words = journal.forecast(_WORDS)
+    def __init__(self, forecasts: ForecastLog) -> None:
+        self._files = ControllerFiles(forecasts)
+        self._words = forecasts.forecast(_WORDS)
 
     def writer(self, play: Play) -> str:
         """Return a task that may write a file from which the hosts of `play` get variables, or ""."""

@@ -42,7 +42,7 @@ class WantingRun(NamedTuple):
     checkout: Checkout = Checkout()
 
 
-class LastWanted:
+class LastDeclared:
     """The runs that last wanted the claims of `stack`."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
@@ -73,7 +73,7 @@ def wanted_document(
     unwanted_by_host = defaultdict[str, list[int]](list)
     for host, order in unwanted:
         unwanted_by_host[host].append(order)
-    stored = LastWanted(ledger, stack)
+    stored = LastDeclared(ledger, stack)
     body = dict(stored.hosts)
     for host in hosts:
         earlier = {str(order): stored.of(host, order) for order in unwanted_by_host[host]}
@@ -96,7 +96,7 @@ def _is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
 
 def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
     """Whether a run that has not been undone has found that no task wants `claim`."""
-    wanted = LastWanted(ledger, claim.stack)
+    wanted = LastDeclared(ledger, claim.stack)
     if str(claim.order) not in wanted.hosts.get(claim.host, {}).get("earlier", ()):
         return False
     runs = [run for run in read_runs(ledger) if run.stack == claim.stack and claim.host in run.seen and not run.reverts]
@@ -129,7 +129,7 @@ def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
     """Yield a message for each resource that `plan` would remove as unwanted, although a newer run has wanted it."""
     if plan.ledger is None:
         return
-    last_wanted = LastWanted(ledger, plan.ledger.stack)
+    last_wanted = LastDeclared(ledger, plan.ledger.stack)
     for removal in _orphan_removals(plan):
         runs = (last_wanted.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
         if newer := next((run for run in runs if run.serial > plan.ledger.serial), None):

@@ -8,7 +8,7 @@ task's own result, once. From then on it is no drift.
 
 What a failed run leaves behind, such as a dead service, does not count as normal.
 
-`LastReading` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then asks
+`Refresh` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then asks
 the hosts. `record` writes the new readings, which `new_readings` works out.
 """
 
@@ -67,7 +67,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
-    from pyplay.run.worker_session import LastingRun
+    from pyplay.run.worker_session import WorkerSession
     from pyplay.state.inspection.scanning import Scanner
     from pyplay.state.lockout.login_guard import LoginGuard
     from pyplay.state.plan.model.removals import Removal
@@ -138,7 +138,7 @@ class _SecretWrites:
         return with_stack_checked(view, machine, self._stack, left_out)
 
 
-class LastReading:
+class Refresh:
     """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
 
     `refreshes` is false under `--no-refresh`. The apply has then not looked at what it calls unchanged.
@@ -241,7 +241,7 @@ class LastReading:
 
     # -- reading -------------------------------------------------------------------------------------------------
 
-    def read_in(self, run: LastingRun, may_read: Callable[[str], bool]) -> None:
+    def read_in(self, run: WorkerSession, may_read: Callable[[str], bool]) -> None:
         """Read the machines through the workers of `run`, which still have them open."""
         by_host: defaultdict[str, dict[str, tuple[str, StateReader]]] = defaultdict(dict)
         for machine, reader in self._readers(may_read).items():

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.worker_session import LastingRun
+    from pyplay.run.worker_session import WorkerSession
     from pyplay.scheduler.context import Observer, RunContext
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import TaskResult
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 class RunScans(ForwardingObserver):
     """Scans the machines that have a baseline, through the workers of `run`. The caller calls `end`."""
 
-    def __init__(self, observer: Observer, run: LastingRun, ledger: Ledger, stack: str) -> None:
+    def __init__(self, observer: Observer, run: WorkerSession, ledger: Ledger, stack: str) -> None:
         super().__init__(observer)
         self._run = run
         self._ledger = ledger

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 _IDENTITY: tuple[str, ...] = ("id", "host_key")
 
 
-class AppliedSteps:
+class StepSignatures:
     """The steps that `ledger` has for the hosts of `stack`."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:

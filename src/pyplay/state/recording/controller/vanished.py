@@ -21,7 +21,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.runs import read_runs
 from pyplay.ledger.selection import Entries
 from pyplay.state.plan.model.reports import key_of
-from pyplay.state.recording.controller.last_declared import LastWanted
+from pyplay.state.recording.controller.last_declared import LastDeclared
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
@@ -99,8 +99,8 @@ class _Search:
         return {key_of(host, step, each) for host, step in steps for each in (*step.resources, *step.outlook.preview)}
 
     @cached_property
-    def _last_wanted(self) -> LastWanted:
-        return LastWanted(self._ledger, self._stack)
+    def _last_wanted(self) -> LastDeclared:
+        return LastDeclared(self._ledger, self._stack)
 
     @cached_property
     def _previous_runs(self) -> dict[str, str]:

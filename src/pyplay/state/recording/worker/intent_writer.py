@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 
-class GroupCommit:
+class IntentWriter:
     """Writes the intents of the run named `run`."""
 
     def __init__(self, ledger: Ledger, run: str) -> None:

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.state.inspection.file_texts import SentText
     from pyplay.state.plan.model.steps import Step
     from pyplay.state.recording.worker.holding import Holding
-    from pyplay.state.recording.worker.intent_writer import GroupCommit
+    from pyplay.state.recording.worker.intent_writer import IntentWriter
     from pyplay.state.recording.worker.last_calls import LastCalls
     from pyplay.state.recording.worker.protection import Protections
     from pyplay.state.recording.worker.recorded_answers import RecordedAnswers
@@ -175,11 +175,11 @@ class LedgerView:
     # -- what a worker has to record -----------------------------------------------------------------------------
 
     @cached_property
-    def intent_writer(self) -> GroupCommit:
+    def intent_writer(self) -> IntentWriter:
         """Writes the intents of an apply."""
         from pyplay.state.recording.worker import intent_writer  # noqa: PLC0415  # only an apply needs it
 
-        return intent_writer.GroupCommit(self.ledger, self.run)
+        return intent_writer.IntentWriter(self.ledger, self.run)
 
     def _running_task(self, host: str, address: str) -> _RunningTask:
         # A `defaultdict` would not do: it reaches a cluster's worker as a plain dict.

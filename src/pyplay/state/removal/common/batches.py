@@ -24,7 +24,7 @@ from pyplay.scheduler.render import Renderer, without_effects
 from pyplay.scheduler.rollout import Rollout, order_hosts, rollout_of
 from pyplay.state.plan.model.removals import Disposition, by_machine
 from pyplay.state.recording.controller.rollouts import manages_resources
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -174,7 +174,7 @@ def _delays(removals: Sequence[Removal], places: Mapping[Key, _Place]) -> Iterat
     for group in by_machine(removal for removal in removals if removal.changes).values():
         if len({places[removal.key] for removal in group}) == 1:
             continue
-        graph = Graph(group)
+        graph = RemovalOrder(group)
         for removal in sorted(group, key=lambda each: places[each.key], reverse=True):
             graph.hold_up(removal)
         for removal in group:

@@ -56,7 +56,7 @@ _BLOCKING = (Edge.CAME_WITH, Edge.SERVER, Edge.NEEDS, Edge.COVERS)
 """The edges whose second removal cannot be made without the first."""
 
 
-class Graph:
+class RemovalOrder:
     """The order of `removals`. `depends_on` has pairs of stable task addresses, of which the first needs the second."""
 
     def __init__(self, removals: Iterable[Removal], depends_on: Iterable[tuple[str, str]] = ()) -> None:
@@ -291,7 +291,7 @@ def newest_first(removals: Iterable[Removal]) -> list[Removal]:
 
 def in_order(removals: Iterable[Removal], depends_on: Iterable[tuple[str, str]] = ()) -> list[Removal]:
     """Return the removals of a prune, a destroy or a replacement on one machine, in the order of their graph."""
-    return Graph(newest_first(removals), depends_on).sorted()
+    return RemovalOrder(newest_first(removals), depends_on).sorted()
 
 
 def _stage_of(removal: Removal) -> Stage | None:

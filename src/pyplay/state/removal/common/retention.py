@@ -79,7 +79,7 @@ def decide(
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
     `wanted` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
-    removed, too. `as_asked` changes a removal as the user's other options ask. `Graph` explains `depends_on`.
+    removed, too. `as_asked` changes a removal as the user's other options ask. `RemovalOrder` explains `depends_on`.
     Unless the result `is_probed` on the host, the dependencies of a list of packages stay while any of those does.
     """
     by_id = {entry.key.id: entry for entry in entries}

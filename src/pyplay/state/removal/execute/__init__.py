@@ -11,5 +11,6 @@ Suppose that a site's file is removed from `/etc/nginx/conf.d`:
 6. `notifying` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
 
 `in_batches` has the scheduler repeat steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an
-undo, `dry_run` first checks that those can run, and `rollback` adds the `pre_tasks` and `post_tasks` of a rolling play.
+undo, `dry_run` first checks that those can run, and `undo_batches` adds the `pre_tasks` and `post_tasks` of a rolling
+play.
 """

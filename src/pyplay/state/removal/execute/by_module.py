@@ -86,7 +86,7 @@ def creating_call(
     return single_call or call
 
 
-class ModuleUndo:
+class UndoByModule:
     """The module call that removes or restores one resource.
 
     `arguments` are those of the last applied call. The attribute `resources` has what this call has changed, or would.

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
 
 
-class Rehearsal(Observer):
+class DryRun(Observer):
     """Checks the handlers that are `due`, by host and key, and the sections of the plays that hosts are `drained` in.
 
     Attributes:

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.base.diagnostics.errors import AuthorError
     from pyplay.language.playbook.model import Play
     from pyplay.run.project import Project
-    from pyplay.run.worker_session import LastingRun
+    from pyplay.run.worker_session import WorkerSession
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext
     from pyplay.state.lockout.login_guard import LoginGuard
@@ -79,7 +79,7 @@ class RemovalWorkers:
         return Console(project.settings, project.options, project.secrets, lambda _: reporter, warned=project.warned)
 
     @cached_property
-    def session(self) -> LastingRun:
+    def session(self) -> WorkerSession:
         """The running workers. The guard closes them."""
         return self.guard.workers_for(self.project, self._console(), (), None, self._mode)
 

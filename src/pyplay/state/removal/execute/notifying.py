@@ -32,7 +32,7 @@ from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.controller.pending_work import pending_store
 from pyplay.state.removal.common.batches import HostTask
 from pyplay.state.removal.common.needs import is_unit_file, new_service_state
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.execute.in_batches import in_batches
 from pyplay.state.removal.execute.partial_runs import PartialRuns
 from pyplay.state.removal.execute.pending_work import RemovalWork
@@ -85,7 +85,7 @@ def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
     emptied = [each for each in removals if _is_emptied(each, each.claim) and _task_of(each.claim) in notifying_tasks]
     if not emptied:
         return set()
-    graph = Graph(removals)
+    graph = RemovalOrder(removals)
     for removal in emptied:
         graph.hold_up(removal)
     needed_by_emptied = [removal for removal in removals if graph.waits_for(removal)]

@@ -20,7 +20,7 @@ from pyplay.report.old_text import Writer
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
 from pyplay.state.removal.common.dispositions import waiting_for
 from pyplay.state.removal.common.needs import may_need_server, needs_of, new_service_state
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.execute.outcomes import apply_probe, dependents_named
 
 if TYPE_CHECKING:
@@ -145,7 +145,7 @@ def _with_held_up(removals: Sequence[Removal]) -> Iterator[Removal]:
     """Yield `removals`. One that has to wait for a failed one becomes a failure, too."""
     failed = [removal for removal in removals if removal.disposition is Disposition.FAIL]
     groups = by_machine(removals)
-    graphs = {machine: Graph(groups[machine]) for machine in by_machine(failed)}
+    graphs = {machine: RemovalOrder(groups[machine]) for machine in by_machine(failed)}
     for removal in failed:
         graphs[removal.machine].hold_up(removal)
     for removal in removals:

@@ -39,10 +39,10 @@ from pyplay.state.plan.model.removals import Disposition, Obstacle, Removal, Rem
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.removal.common.dispositions import describe, waiting_for
 from pyplay.state.removal.common.needs import may_bring, users_of
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.rules import bare_name
 from pyplay.state.removal.common.undo_data import undo_data_of
-from pyplay.state.removal.execute.by_module import ModuleUndo, creating_call, failure
+from pyplay.state.removal.execute.by_module import UndoByModule, creating_call, failure
 from pyplay.state.removal.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.state.removal.execute.masked_errors import masked_error
 from pyplay.state.removal.execute.outcomes import UNREACHABLE, save_changes, transaction_of
@@ -105,7 +105,7 @@ class RemovalCall:
         self._check = check
         self._diff = diff
         self._stops = stops
-        self._graph: Graph | None = None  # None until a removal fails; it then says which others have to wait
+        self._graph: RemovalOrder | None = None  # None until a removal fails; it then says which others have to wait
         self._leaving = {removal.key.id for removal in removals}  # a module's call may affect no other resource
         self._returning = {  # the resources that do not exist now, and are brought back
             removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
@@ -114,7 +114,7 @@ class RemovalCall:
         # Filled while the removals are made.
         self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
         self._user_directories: dict[str, dict[str, str]] = {}  # by scope
-        self._unsettled_services: dict[Key, tuple[Remote, ModuleUndo]] = {}  # those that are not as their calls said
+        self._unsettled_services: dict[Key, tuple[Remote, UndoByModule]] = {}  # those that are not as their calls said
         self._is_retrying = False  # whether all removals have had their first attempt
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
@@ -196,7 +196,7 @@ class RemovalCall:
                 if (failed and self._stops) or any(answer.halts for answer in answers):
                     return outcomes
                 for removal in failed:
-                    self._graph = self._graph or Graph(self._removals)
+                    self._graph = self._graph or RemovalOrder(self._removals)
                     self._graph.hold_up(removal)
                 if failed or len(answers) < len(removals):
                     break  # group the remaining removals anew
@@ -329,7 +329,7 @@ class RemovalCall:
             if isinstance(arguments, RemovalAnswer):
                 return arguments
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
-        call = ModuleUndo(removal, arguments, undo_data, self._directories_to_check(removal))
+        call = UndoByModule(removal, arguments, undo_data, self._directories_to_check(removal))
         if removal.key.kind == "service":
             if removal.matched_by and self._check:
                 item = {"kind": "system_service", "id": removal.key.identity}
@@ -368,7 +368,7 @@ class RemovalCall:
         return await self._restore_apt_mark(remote, removal, outcome)
 
     async def _revert_service(
-        self, remote: Remote, removal: Removal, call: ModuleUndo, links: str | None
+        self, remote: Remote, removal: Removal, call: UndoByModule, links: str | None
     ) -> RemovalAnswer:
         """Make the `call` for a service, give its unit the saved `links` again, and read the result back.
 
@@ -448,7 +448,7 @@ class RemovalCall:
         if self._run:
             save_changes(self._ledger, self._run, removal.claim.route, [(removal, change)])
 
-    async def _bring_back(self, remote: Remote, removal: Removal, call: ModuleUndo) -> RemovalAnswer:
+    async def _bring_back(self, remote: Remote, removal: Removal, call: UndoByModule) -> RemovalAnswer:
         """Make the `call` that brings a resource back, and any further calls that its kind needs."""
         if removal.key.id in self._reinstalled and self._reinstalled[removal.key.id] == removal.former:
             # It has come as a dependency. Asking for it by name marks it as installed explicitly.

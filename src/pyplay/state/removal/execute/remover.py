@@ -35,7 +35,7 @@ from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer
 from pyplay.state.plan.model.steps import CONTROLLER, Plan
 from pyplay.state.removal.common.aliases import keep_shared
 from pyplay.state.removal.common.dispositions import describe
-from pyplay.state.removal.common.order import Edge, Graph
+from pyplay.state.removal.common.order import Edge, RemovalOrder
 from pyplay.state.removal.common.replicated import Replicas
 from pyplay.state.removal.common.rules import rule_of
 from pyplay.state.removal.common.selection import removal_command
@@ -275,7 +275,7 @@ class Remover:
         """
         changing = by_machine(removal for removal in removals if removal.changes)
         # Each scope has been sorted by itself. A machine may make the calls of several, so sort those together.
-        requested = {machine: Graph(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
+        requested = {machine: RemovalOrder(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
         from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code

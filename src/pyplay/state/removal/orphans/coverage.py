@@ -19,7 +19,7 @@ from pyplay.ledger.model import Key, Ownership
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import HostPlan, Plan, Step
-from pyplay.state.recording.controller.last_declared import LastWanted
+from pyplay.state.recording.controller.last_declared import LastDeclared
 from pyplay.state.recording.controller.read_records import ReadRecord, ReadRecords, task_digest
 from pyplay.state.removal.orphans.evidence import Evidence, Reason
 from pyplay.state.removal.orphans.missing_inputs import InputComparison, MissingInputs
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks
     from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
     from pyplay.state.removal.orphans.trace import Evaluation, Trace
-    from pyplay.state.removal.orphans.uncertain_tasks import TasksWithDoubts
+    from pyplay.state.removal.orphans.uncertain_tasks import UncertainTasks
 
 
 class PlanCoverage:
@@ -52,7 +52,7 @@ class PlanCoverage:
         self._git = git
         # The rest are caches.
         self._missing_inputs: dict[tuple[ReadRecord | None, str], MissingInputs] = {}
-        self._tasks_with_doubts: dict[MissingInputs, TasksWithDoubts] = {}
+        self._tasks_with_doubts: dict[MissingInputs, UncertainTasks] = {}
         self._remaining_doubts: dict[tuple[MissingInputs, frozenset[Evaluation]], RemainingDoubts] = {}
         self._digests: dict[str, str] = {}  # of the tasks, by address
         self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
@@ -82,17 +82,17 @@ class PlanCoverage:
     def _comparison(self) -> InputComparison:
         return InputComparison(self._remover.project, self._remover.ledger, self._trace, self._git)
 
-    def tasks_with_doubts(self, record: ReadRecord | None = None, sources: str = "") -> TasksWithDoubts:
+    def tasks_with_doubts(self, record: ReadRecord | None = None, sources: str = "") -> UncertainTasks:
         """Return the tasks with a doubt: those that may want more than the plan shows.
 
         That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
         `sources` is the digest of its inventory sources.
         """
-        from pyplay.state.removal.orphans.uncertain_tasks import TasksWithDoubts  # noqa: PLC0415  # only if there may be orphans
+        from pyplay.state.removal.orphans.uncertain_tasks import UncertainTasks  # noqa: PLC0415  # only if there may be orphans
 
         missing_inputs = self._missing(record, sources)
         if missing_inputs not in self._tasks_with_doubts:
-            self._tasks_with_doubts[missing_inputs] = self._created(TasksWithDoubts, missing_inputs)
+            self._tasks_with_doubts[missing_inputs] = self._created(UncertainTasks, missing_inputs)
         return self._tasks_with_doubts[missing_inputs]
 
     def remaining_doubts(
@@ -117,14 +117,14 @@ class PlanCoverage:
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""
-        if address not in self._digests:  # `TasksWithDoubts` may have loaded more
+        if address not in self._digests:  # `UncertainTasks` may have loaded more
             tasks = (task for task in self._remover.project.loader.tasks.values() if task.address not in self._digests)
             self._digests |= {task.address: task_digest(task) for task in tasks}
         return self._digests.setdefault(address, "") in record.tasks
 
     @cached_property
-    def _last_wanted(self) -> LastWanted:
-        return LastWanted(self._remover.ledger, self.stack)
+    def _last_wanted(self) -> LastDeclared:
+        return LastDeclared(self._remover.ledger, self.stack)
 
     def newer_checkout(self, entry: LedgerEntry, claim: Claim) -> str:
         """Return a doubt if a git checkout that is ahead of this one has asked for the resource, and otherwise "".

@@ -50,7 +50,7 @@ CONSTANTS = frozenset({
 
 
 class Doubts:
-    """Tracks the variables that depend on host state or incomplete input. `TasksWithDoubts` adds to them, task by task.
+    """Tracks the variables that depend on host state or incomplete input. `UncertainTasks` adds to them, task by task.
 
     `limit` is the doubt that `--limit` causes. Each attribute holds a doubt, or "" for none. Users see only one, so
     `doubts.groups or new` keeps the first that was found. Unless `counts_state`, the host's state is no doubt.

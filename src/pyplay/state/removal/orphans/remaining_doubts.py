@@ -24,7 +24,7 @@ from pyplay.language.playbook.model import LoopControl, TaskKind
 from pyplay.scheduler.graph.profiles import names_set_by
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.removal.orphans.loaded_tasks import INCLUDES
-from pyplay.state.removal.orphans.uncertain_tasks import TasksWithDoubts
+from pyplay.state.removal.orphans.uncertain_tasks import UncertainTasks
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 _WITHHELD = "the host's state may keep the task from declaring a resource"
 
 
-class RemainingDoubts(TasksWithDoubts):
+class RemainingDoubts(UncertainTasks):
     """The tasks that keep a doubt. `new_omissions` are the evaluations that omit more than in the earlier revision.
 
     Attributes:

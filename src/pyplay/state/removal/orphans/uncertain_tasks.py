@@ -72,7 +72,7 @@ class _Candidate(NamedTuple):
     has_run: bool = False
 
 
-class TasksWithDoubts:
+class UncertainTasks:
     """The tasks of `plan` that have a doubt. `trace` says how each task was evaluated.
 
     `missing_inputs` has the inputs that an earlier apply had and the plan lacks. `limit` is the doubt that `--limit`

@@ -15,7 +15,7 @@ from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.state.plan.model.removals import Disposition, by_machine
 from pyplay.state.recording.worker.holding import at_and_above, file_of
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.execute.notifying import read_by_handlers
 from pyplay.state.removal.rolling_prune import IN_USE_UNTIL_RESTART
 
@@ -86,7 +86,7 @@ def _wait_for_later(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
     by_slot: defaultdict[Slot, list[Removal]] = defaultdict(list)
     for removal in removals:
         by_slot[slots[removal.key]].append(removal)
-    graph = Graph(removals)
+    graph = RemovalOrder(removals)
     for slot in sorted(by_slot, reverse=True):
         for removal in by_slot[slot]:
             graph.hold_up(removal)

@@ -11,7 +11,7 @@ from pyplay.ledger.model import Key
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.edit.editing import matches_pattern
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals
 from pyplay.state.removal.undo.undoing import RunUndo, changes_among
 
@@ -63,7 +63,7 @@ class FileRestore(RunUndo):
             for removal in file_removals(records):
                 reason = self._reason_to_keep(removal.key, records)
                 removals.append(replace(removal, disposition=Disposition.KEEP, reason=reason) if reason else removal)
-        return Graph(reversed(removals)).sorted()
+        return RemovalOrder(reversed(removals)).sorted()
 
     def _reason_to_keep(self, key: Key, records: Sequence[ChangeRecord]) -> str:
         if database := changed_database(records):

@@ -32,7 +32,7 @@ from pyplay.state.removal.common.dispositions import (
     own_disposition,
 )
 from pyplay.state.removal.common.needs import needs_of, new_service_state
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.retention import attached_to
 from pyplay.state.removal.common.undo_data import undo_data_of
 from pyplay.state.removal.undo.former_claims import FormerClaims
@@ -220,7 +220,7 @@ class RunUndo:
         removals = self._files_of_described_modules(removals) | removals
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
-        ordered = Graph(reversed(removals.values())).sorted()
+        ordered = RemovalOrder(reversed(removals.values())).sorted()
         # A service that starts before the last file is reverted runs with that file's old content.
         backwards = reversed(ordered)
         up_to_last_file = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), backwards)

@@ -21,9 +21,9 @@ from pyplay.scheduler.context import Observer
 from pyplay.state.plan.model.removals import Disposition, by_machine
 from pyplay.state.recording.controller.rollouts import unfinished_of
 from pyplay.state.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
-from pyplay.state.removal.common.order import Graph
+from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.selection import PRE_POST_OPTION
-from pyplay.state.removal.execute.dry_run import Rehearsal
+from pyplay.state.removal.execute.dry_run import DryRun
 from pyplay.state.removal.execute.remover import FAILED
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
 
 
-class Rollback:
+class UndoBatches:
     """The batches in which the undo of `run` makes its `removals`, and runs the handlers that are `pending`.
 
     With `drains`, each batch of a rolling play also runs the `pre_tasks` and `post_tasks`. A host that the run has left
@@ -93,14 +93,14 @@ class Rollback:
                 self.drained[batch.rollout.play] += batch.hosts
         self._handlers.runs.with_sections = list(self.drained)
 
-    def rehearse(self) -> Rehearsal:
+    def dry_run(self) -> DryRun:
         """Check that the handlers and sections can run. Hosts that do not answer leave the batches."""
         self._handlers.runs.workers(self.batches)
-        rehearsal = Rehearsal(self._handlers.runs, self._due_handlers(), self.drained)
-        rehearsal.run()
-        self._remover.unreachable |= rehearsal.unreachable
+        dry_run = DryRun(self._handlers.runs, self._due_handlers(), self.drained)
+        dry_run.run()
+        self._remover.unreachable |= dry_run.unreachable
         self._make_batches()
-        return rehearsal
+        return dry_run
 
     def _due_handlers(self) -> ByHost:
         """Return the handlers that are to run."""
@@ -252,7 +252,7 @@ def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Remo
 
     late: list[Removal] = []
     for group in by_machine(removal for removal in removals if removal.changes).values():
-        graph = Graph(group)
+        graph = RemovalOrder(group)
         for removal in filter(is_late, group):
             graph.hold_up(removal)
         late += (
