@@ -26,7 +26,7 @@ from pyplay.state.plan.model.records import Proposal
 from pyplay.state.plan.model.steps import Call, Step, Verdict
 from pyplay.state.plan.render.document import document_of
 from pyplay.state.plan.snapshot.recorder import Recorder
-from pyplay.state.predict.controller.builder import PlanBuilder
+from pyplay.state.predict.controller.plan_builder import PlanBuilder
 
 RESOURCES = 300
 

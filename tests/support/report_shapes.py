@@ -45,11 +45,11 @@ from pyplay.state.removal.execute.outcomes import apply_probe, transaction_of
 from pyplay.state.removal.execute.removal_calls import RemovalCall
 from pyplay.state.removal.execute.undo_module import arguments_for
 from pyplay.state.removal.orphans.coverage import PlanCoverage
-from pyplay.state.removal.orphans.in_scope import ScopeClaims
+from pyplay.state.removal.orphans.scope_claims import ScopeClaims
 from pyplay.state.removal.orphans.trace import Trace
 from pyplay.state.removal.replacements.inputs import ReplacementInputs
 from pyplay.state.removal.replacements.replacing import choose_replacements
-from pyplay.state.removal.undo.undoing import RunUndo
+from pyplay.state.removal.undo.run_undo import RunUndo
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -17,7 +17,7 @@ from pyplay.ledger.locks import describe, locks_of_others
 from pyplay.ledger.model import CONTROLLER
 from pyplay.run.fleet import drifted_hosts
 from pyplay.run.status_notes import of_drift
-from pyplay.state.inspection.drift import DriftCheck
+from pyplay.state.inspection.drift_check import DriftCheck
 from pyplay.state.recording.controller.done_commands import replacing_command_paths
 from pyplay.state.recording.controller.hosts import resolve_intents
 from pyplay.state.recording.controller.last_declared import is_given_up

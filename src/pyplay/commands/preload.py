@@ -46,7 +46,7 @@ def applying_zygote() -> Zygote:
 
 def _load_for_recording() -> None:
     load()
-    import_all("pyplay.state.lifecycle.item")
+    import_all("pyplay.state.lifecycle.item_rules")
 
 
 def _load_for_plan() -> None:

@@ -3,7 +3,7 @@
 import pytest
 from plan_steps import resource, step
 
-from pyplay.state.apply.worker.item_verifier import after_removal, without_temporary_files
+from pyplay.state.apply.worker.applied_item import after_removal, without_temporary_files
 from pyplay.state.plan.model.traits import TEMPORARY_PATH
 from pyplay.state.plan.model.values import Pending
 

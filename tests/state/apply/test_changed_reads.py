@@ -15,7 +15,7 @@ from pyplay.state.apply.worker.changed_reads import (
     explanation,
     relevant,
 )
-from pyplay.state.apply.worker.deviations import difference_line
+from pyplay.state.apply.worker.deviation_check import difference_line
 from pyplay.state.apply.worker.rereads import (
     completed,
     reads_clock,

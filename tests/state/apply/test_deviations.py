@@ -8,7 +8,7 @@ from plan_steps import AfterChangedRead, step
 
 from pyplay.base.dataclass import replace
 from pyplay.state.apply.worker.changed_reads import ReadTracker
-from pyplay.state.apply.worker.deviations import DeviationCheck
+from pyplay.state.apply.worker.deviation_check import DeviationCheck
 from pyplay.state.plan.model.approvals import Approvals
 from pyplay.state.plan.model.steps import WHOLE_TASK, HostPlan, Plan
 from pyplay.state.plan.model.values import Pending

@@ -10,7 +10,7 @@ import pytest
 
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.plan.model.forecast import Effect, Forecast
-from pyplay.state.predict.worker.preview import may_appear
+from pyplay.state.predict.worker.previewer import may_appear
 
 WORDS = "-i", "a,", "-c", "local", "site.yml"
 PROJECT = {

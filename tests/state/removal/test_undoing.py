@@ -9,7 +9,7 @@ from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry, O
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status
-from pyplay.state.removal.undo.undoing import RunUndo, not_undone
+from pyplay.state.removal.undo.run_undo import RunUndo, not_undone
 
 EARLIER, RUN, LATER = map(timed_name, (1, 3, 5))
 OLD, NEW = {"type": "file", "content": "old"}, {"type": "file", "content": "new"}

@@ -6,7 +6,7 @@ from ledger_rows import ledger_at
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.removals import Disposition, Removal
-from pyplay.state.removal.undo.undoing import RunUndo
+from pyplay.state.removal.undo.run_undo import RunUndo
 
 SIGNS = {"-": Disposition.REMOVE, "~": Disposition.RESTORE, "+": Disposition.RESTORE, "=": Disposition.KEEP}
 

@@ -2,7 +2,7 @@
 
 Suppose that somebody has edited `/etc/motd`, which a `copy` task manages, and the user runs `pyplay drift`:
 
-1. `drift` selects the machines, and `readers` the entries that each one reads.
+1. `drift_check` selects the machines, and `readers` the entries that each one reads.
 2. `state_reader` asks the host for the file's attributes (`by_name`). For an unpacked archive, it adds its `trees`.
 3. Those show all that the task manages. Otherwise `prober` would repeat its call in check mode.
 4. `file_texts` makes a diff from the text that the apply has saved to the edited file.
@@ -12,5 +12,5 @@ Suppose that somebody has edited `/etc/motd`, which a `copy` task manages, and t
 The same visit scans the watched directories, accounts and packages (`scanning`), and `unmanaged` compares them with the
 baseline. `findings` groups the differences, `causes` attributes them, and `acceptance` selects those to accept.
 
-`replaying` checks an entry that has no reading. `differences` remembers which differences are no drift.
+`replayer` checks an entry that has no reading. `differences` remembers which differences are no drift.
 """

@@ -2,7 +2,7 @@
 
 Every comparison with a host starts here. The callers differ only in the baseline with which they compare the result:
 
-    the plan's observations         before an apply (`apply.worker.comparing`)
+    the plan's observations         before an apply (`apply.worker.comparison_run`)
     the last apply's readings       before and after an apply, and for drift (`state_reader`)
     the intents of a crashed run    during its recovery (`state_reader`)
 """

@@ -46,7 +46,7 @@ from pyplay.state.inspection.prober import (
     needs_repair,
     repair_in,
 )
-from pyplay.state.inspection.replaying import Replayer
+from pyplay.state.inspection.replayer import Replayer
 from pyplay.state.inspection.scanning import login_route, scanning_route
 from pyplay.state.inspection.trees import tree_request
 from pyplay.state.inspection.unmanaged import find_changes

@@ -1,8 +1,8 @@
 """`ignore_changes`: options that apply when a resource is created, but never cause an update.
 
 With `ignore_changes: [content]`, a `copy` writes a first version of a file, and then leaves the edits of others alone.
-Modules know nothing of the rule, so `lifecycle.item` first tries the call in check mode. If only ignored options differ
-(`covers`), the call is skipped. Otherwise it is rewritten to change only the rest (`call_without`).
+Modules know nothing of the rule, so `lifecycle.item_rules` first tries the call in check mode. If only ignored options
+differ (`covers`), the call is skipped. Otherwise it is rewritten to change only the rest (`call_without`).
 """
 
 from __future__ import annotations

@@ -34,6 +34,6 @@ class PlainMode(RunMode):
         run = TaskRun(context, task, host, gate)
         if task.lifecycle is None and self._ledger_view is None:
             return run
-        from pyplay.state.lifecycle.item import with_rules  # noqa: PLC0415  # see the docstring
+        from pyplay.state.lifecycle.item_rules import with_rules  # noqa: PLC0415  # see the docstring
 
         return with_rules(run, self._ledger_view)

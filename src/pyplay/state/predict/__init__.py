@@ -6,12 +6,12 @@ is right as it is:
 1. `create_plan` starts the run, and `planner` observes it. In the workers, `plan_mode` gives each item to
    `planned_item`.
 2. The command is not run. `item_draft` adds to the forecast that it may change anything. `forecast_log` shares that.
-3. `probed_item` runs the `copy` in check mode, and finds nothing to do. But that is the host before the command, so
+3. `item_probe` runs the `copy` in check mode, and finds nothing to do. But that is the host before the command, so
    `probes` says that the answer is not certain, and `probed_step` makes an unsettled step.
 4. If the `copy` had `when: result.rc == 0`, `planned_conditions` could not evaluate that. `undecided_step` would make
-   the step instead, and `preview` would ask the host what it would do now.
+   the step instead, and `previewer` would ask the host what it would do now.
 5. `expectation` adds that the `copy` is expected to change nothing, so the text of the plan only counts it.
-6. `signatures` and `unchanged_actions` find that the command is as in the last apply. `builder` puts the steps
+6. `signatures` and `standing_steps` find that the command is as in the last apply. `plan_builder` puts the steps
    together.
 
 So a step says two things. Its verdict, arguments and calls are certain, and the apply checks them. Its expectation

@@ -6,7 +6,7 @@ Suppose that an apply runs a task that writes `/etc/motd` on web1:
 2. In a worker, `task_recorder` and `item_recorder` collect the task's calls, and `task_reads` logs what it reads.
 3. `intent_writer` writes an intent before the call is sent. After a crash, `recovery` would look for the change.
 4. `ledger_view` turns the call into a report, which travels to the controller with the result (`attachments`).
-5. There, `ledger_recorder` writes the entry with the task's claim, and `intent_closing` deletes the intent.
+5. There, `ledger_recorder` writes the entry with the task's claim, and `intent_closer` deletes the intent.
 6. `read_records` stores what was read for the claim, and `last_declared` which run has wanted it.
 7. At the end, `refresh` reads the file once more, so that drift is measured from how the apply has left it.
    For the file of a skipped task, it compares with what `first_reading` has found before the apply.

@@ -34,7 +34,7 @@ from pyplay.state.plan.model.removals import Disposition, Orphans, Removal
 from pyplay.state.recording.controller.last_declared import outdated_removals
 from pyplay.state.recording.controller.opening import check_stack, check_workspace
 from pyplay.state.recording.controller.rebuilt_hosts import forget_rebuilt
-from pyplay.state.recording.controller.rollouts import latest_rollouts
+from pyplay.state.recording.controller.rollout_recorder import latest_rollouts
 from pyplay.state.recording.worker.protection import RULE, check_removals, refuse
 from pyplay.state.removal.common.batches import Schedule, batch_notes, combined
 from pyplay.state.removal.common.dispositions import describe
@@ -50,8 +50,13 @@ from pyplay.state.removal.common.selection import (
 )
 from pyplay.state.removal.common.stack_notes import stack_notes
 from pyplay.state.removal.execute.actions import with_actions
-from pyplay.state.removal.execute.notifying import RemovalHandlers, naming_handlers, unless_warned, with_all_handlers
 from pyplay.state.removal.execute.probing_existing import probe_orphans
+from pyplay.state.removal.execute.removal_handlers import (
+    RemovalHandlers,
+    naming_handlers,
+    unless_warned,
+    with_all_handlers,
+)
 from pyplay.state.removal.execute.remover import FAILED, Remover
 from pyplay.state.removal.remaining_files import notes_on, remaining_files
 from pyplay.state.removal.shared_steps import (

@@ -27,9 +27,9 @@ from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import in_order
 from pyplay.state.removal.common.selection import suspects_note, undo_command
 from pyplay.state.removal.execute.in_batches import in_batches
-from pyplay.state.removal.execute.notifying import RemovalHandlers, pending_of
 from pyplay.state.removal.execute.partial_runs import registered_names
 from pyplay.state.removal.execute.pending_work import RemovalWork
+from pyplay.state.removal.execute.removal_handlers import RemovalHandlers, pending_of
 from pyplay.state.removal.orphans.memberships import is_still_revoked
 from pyplay.state.removal.rolling_prune import reversible, with_pending
 

@@ -32,9 +32,9 @@ from pyplay.state.recording.controller.opening import locks_of
 from pyplay.state.recording.controller.recovery import recover
 from pyplay.state.removal.common.batches import playbook_rollouts
 from pyplay.state.removal.common.dispositions import describe
-from pyplay.state.removal.execute.notifying import with_playbooks
+from pyplay.state.removal.execute.removal_handlers import with_playbooks
 from pyplay.state.removal.execute.remover import FAILED, NOTHING, Remover
-from pyplay.state.removal.undo.undoing import has_reported_change, not_undone
+from pyplay.state.removal.undo.run_undo import has_reported_change, not_undone
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence

@@ -21,7 +21,7 @@ from pyplay.state.lockout.login_guard import LoginGuard
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal
 from pyplay.state.recording.controller.pending_work import loaded_tasks
 from pyplay.state.recording.controller.releases import rollback_command
-from pyplay.state.recording.controller.rollouts import rollouts_of
+from pyplay.state.recording.controller.rollout_recorder import rollouts_of
 from pyplay.state.recording.controller.undone_runs import (
     record_restored,
     record_undone,
@@ -34,9 +34,9 @@ from pyplay.state.removal.common.batches import combined, playbook_rollouts
 from pyplay.state.removal.common.dispositions import keep_needed
 from pyplay.state.removal.common.selection import PRE_POST_OPTION
 from pyplay.state.removal.execute.actions import with_actions
-from pyplay.state.removal.execute.notifying import RemovalHandlers, with_all_handlers
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
+from pyplay.state.removal.execute.removal_handlers import RemovalHandlers, with_all_handlers
 from pyplay.state.removal.execute.remover import FAILED, Remover
 from pyplay.state.removal.execute.undo_batches import UndoBatches
 from pyplay.state.removal.shared_steps import (
@@ -60,7 +60,7 @@ from pyplay.state.removal.undo.choice import (
 from pyplay.state.removal.undo.file_restore import BLOCKED, FileRestore
 from pyplay.state.removal.undo.observed import without_restored
 from pyplay.state.removal.undo.renames import also_claimed_at, earlier_addresses
-from pyplay.state.removal.undo.undoing import RunUndo, not_undone
+from pyplay.state.removal.undo.run_undo import RunUndo, not_undone
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple, cast
 from pyplay.base.dataclass import replace
 from pyplay.resume.unfinished import RunProgress, unfinished_hosts
 from pyplay.scheduler.state import Phase
-from pyplay.state.apply.controller.pending_work import PendingWorkTracker
+from pyplay.state.apply.controller.pending_work_tracker import PendingWorkTracker
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.removal.api import Reverts, restricting_option
 

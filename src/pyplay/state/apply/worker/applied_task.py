@@ -4,7 +4,7 @@ An apply repeats the tasks that only read, such as `stat`, and they may find som
 changes what a later task does. So there are three stages:
 
 1. If a read has changed since the plan, `deviations` checks that the task still does what the plan showed.
-2. `item_verifier` runs each item, and checks it against its planned step.
+2. `applied_item` runs each item, and checks it against its planned step.
 3. If the task's own result differs from the plan's, the variables that it sets keep the plan's value beside the new
    one, in a `Versions` (see `rereads`). The first stage of later tasks compares the two.
 
@@ -20,13 +20,13 @@ from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import VERSIONS, Versions
+from pyplay.state.apply.worker.applied_item import AppliedItem
 from pyplay.state.apply.worker.changed_reads import ReadTracker
-from pyplay.state.apply.worker.deviations import DeviationCheck
-from pyplay.state.apply.worker.item_verifier import AppliedItem
+from pyplay.state.apply.worker.deviation_check import DeviationCheck
 from pyplay.state.apply.worker.later_stops import later_stop
 from pyplay.state.apply.worker.rereads import registered_versions
 from pyplay.state.apply.worker.task_checks import ApplyOptions, TaskChecks
-from pyplay.state.lifecycle.item import ItemRules
+from pyplay.state.lifecycle.item_rules import ItemRules
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
 from pyplay.state.recording.worker.attachments import Attachments, notes_of, steps_of

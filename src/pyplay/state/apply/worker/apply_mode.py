@@ -19,7 +19,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.state.apply.observe.overlaps import Overlaps
 from pyplay.state.apply.observe.task_watch import TaskWatch
 from pyplay.state.apply.worker.applied_task import AppliedTask
-from pyplay.state.apply.worker.comparing import ComparisonRun, ComparisonTerms
+from pyplay.state.apply.worker.comparison_run import ComparisonRun, ComparisonTerms
 from pyplay.state.apply.worker.rechecks import PlannedCalls
 from pyplay.state.apply.worker.skipped_task import skipped_task
 from pyplay.state.apply.worker.stopped_hosts import LostReads

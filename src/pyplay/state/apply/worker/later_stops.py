@@ -18,7 +18,7 @@ from pyplay.language.playbook.model import TaskKind
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.scheduler.selection import flushes_handlers
 from pyplay.state.apply.worker.changed_reads import ReadTracker, is_only_volatile
-from pyplay.state.apply.worker.deviations import DeviationCheck
+from pyplay.state.apply.worker.deviation_check import DeviationCheck
 from pyplay.state.apply.worker.unplanned import PlanExemption
 from pyplay.tasks.contract.uncertainty import Upcoming, as_unchecked
 from pyplay.tasks.task_run import TaskRun

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
-from pyplay.state.plan.render.entries import SIGNS, Paragraphs, uncounted_steps
 from pyplay.state.plan.render.lines import INDENT
 from pyplay.state.plan.render.merging import HostLines
 from pyplay.state.plan.render.overview import overview_lines
+from pyplay.state.plan.render.paragraphs import SIGNS, Paragraphs, uncounted_steps
 from pyplay.state.plan.render.quiet_steps import shown_totals, step_totals
 from pyplay.state.plan.render.removals_text import (
     cause_lines,

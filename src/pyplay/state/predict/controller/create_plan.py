@@ -44,12 +44,12 @@ from pyplay.state.plan.model.steps import Basis, Plan
 from pyplay.state.plan.render.document import document_of
 from pyplay.state.plan.render.host_names import host_groups
 from pyplay.state.plan.render.secret_diffs import with_secret_diffs_marked
-from pyplay.state.predict.controller.builder import PlanBuilder
 from pyplay.state.predict.controller.changed_actions import ChangedActions
 from pyplay.state.predict.controller.early_logins import EarlyLogins
 from pyplay.state.predict.controller.host_dependencies import HostDependencies
+from pyplay.state.predict.controller.plan_builder import PlanBuilder
 from pyplay.state.predict.controller.planner import Planner
-from pyplay.state.predict.controller.unchanged_actions import StandingSteps, without_standing
+from pyplay.state.predict.controller.standing_steps import StandingSteps, without_standing
 from pyplay.state.predict.controller.unchanged_hosts import without_unchanged
 from pyplay.state.predict.worker.forecast_log import ForecastLog
 from pyplay.state.predict.worker.lookups import planned_in_scheduler
@@ -68,7 +68,7 @@ from pyplay.state.recording.controller.opening import (
 )
 from pyplay.state.recording.controller.pending_work import ended_units, in_ledger, loads_among, pending_store
 from pyplay.state.recording.controller.plan_drift import warn_of_drift
-from pyplay.state.recording.controller.rollouts import latest_rollouts
+from pyplay.state.recording.controller.rollout_recorder import latest_rollouts
 from pyplay.state.recording.controller.sources import sources_of
 from pyplay.state.recording.controller.step_signatures import StepSignatures
 from pyplay.state.recording.edit.editing import matches

@@ -8,7 +8,7 @@
       when: has_balancer
 
 A guarded task that is skipped has done its work, so a plan does not report it as dropped (see `changed_actions`). A
-guarded task that runs is not routine, so a plan lists it (see `unchanged_actions`).
+guarded task that runs is not routine, so a plan lists it (see `standing_steps`).
 
 The evidence is what each condition and loop really read (see `recording.worker.task_reads`). An *observed* variable is
 a registered result, a fact that a module other than `setup` returns, or a variable that is derived from one of those.

@@ -41,8 +41,8 @@ if TYPE_CHECKING:
 
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.predict.controller.builder import PlanBuilder
-    from pyplay.state.predict.controller.unchanged_actions import StandingSteps
+    from pyplay.state.predict.controller.plan_builder import PlanBuilder
+    from pyplay.state.predict.controller.standing_steps import StandingSteps
     from pyplay.state.predict.worker.forecast_log import ForecastLog
     from pyplay.state.removal.orphans.trace import Trace
     from pyplay.tasks.contract.messages import Round, TaskResult
@@ -54,7 +54,7 @@ _EARLIER_FAILURE = Uncertainty("whether an earlier task fails", contingent=True)
 class Planner(Observer):
     """Observes the planning run, and adds its steps to `builder`, and what it evaluates to `trace`.
 
-    With a ledger, `unchanged_actions` marks the steps that are just as in the last apply.
+    With a ledger, `standing_steps` marks the steps that are just as in the last apply.
     """
 
     def __init__(

@@ -38,7 +38,7 @@ from pyplay.state.plan.model.traits import refresh_options, restarts
 from pyplay.state.predict.worker.forecast_log import unlisted_files_of
 from pyplay.state.predict.worker.predicted_results import facts_changed_by
 from pyplay.state.predict.worker.present_values import present_result, with_loop_variables
-from pyplay.state.predict.worker.preview import Preview, Previewer, is_read_outdated, may_appear
+from pyplay.state.predict.worker.previewer import Preview, Previewer, is_read_outdated, may_appear
 from pyplay.state.predict.worker.probes import has_new_source
 from pyplay.state.recording.worker.claiming import may_destroy
 from pyplay.state.recording.worker.item_recorder import contacts_host
@@ -51,8 +51,8 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions, Result, Variables
     from pyplay.language.templating.templar import Templar
     from pyplay.ledger.resources.model import ResourceId
+    from pyplay.state.predict.worker.item_probe import ItemProbe
     from pyplay.state.predict.worker.predicted_results import ResultShape
-    from pyplay.state.predict.worker.probed_item import ItemProbe
 
 
 class ExpectedItem:

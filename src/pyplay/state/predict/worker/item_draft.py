@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.unknowns.value import Unknown
     from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.state.predict.worker.probed_item import ItemProbe
+    from pyplay.state.predict.worker.item_probe import ItemProbe
 
 
 class ItemDraft:

@@ -30,13 +30,13 @@ from pyplay.state.plan.model.forecast import GUESSED, NEW_FACTS, REGROUPS, Effec
 from pyplay.state.plan.model.steps import CONTROLLER, WHOLE_TASK
 from pyplay.state.predict.worker.expectation import Reach
 from pyplay.state.predict.worker.forecast_log import ForecastLog, variables_of
+from pyplay.state.predict.worker.item_probe import ItemProbe
 from pyplay.state.predict.worker.lookups import planned_result
 from pyplay.state.predict.worker.outside_calls import OutsideCalls, digest_of
 from pyplay.state.predict.worker.planned_conditions import PlannedConditions
 from pyplay.state.predict.worker.planned_item import PlannedItem, uncertainty_about
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.state.predict.worker.present_values import with_loop_variables
-from pyplay.state.predict.worker.probed_item import ItemProbe
 from pyplay.state.predict.worker.variable_files import VariableFiles
 from pyplay.state.predict.worker.variable_reads import WatchedTask
 from pyplay.state.recording.worker.attachments import Attachments, steps_of

@@ -68,7 +68,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.state.lifecycle.triggers import TaskRunFactory
     from pyplay.state.predict.worker.expectation import Reach
-    from pyplay.state.predict.worker.probed_item import ItemProbe
+    from pyplay.state.predict.worker.item_probe import ItemProbe
     from pyplay.state.recording.worker.attachments import Signature
     from pyplay.tasks.contract.messages import IncludeCall
     from pyplay.tasks.item_outcome import ItemOutcome

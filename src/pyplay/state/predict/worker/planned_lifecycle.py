@@ -1,6 +1,6 @@
 """Lifecycle rules during planning: predict replacements and triggered actions.
 
-`lifecycle.item` has what the rules do in every kind of run. A plan adds two things:
+`lifecycle.item_rules` has what the rules do in every kind of run. A plan adds two things:
 
 - A resource may have to be replaced although its module finds nothing to change: its last change failed, `--replace`
   names it, or its `replace_triggered_by` fires. The step then asks for a replacement, and later tasks are told what may
@@ -23,7 +23,7 @@ from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.calls.secrecy import holds_secret
-from pyplay.state.lifecycle.item import ItemRules
+from pyplay.state.lifecycle.item_rules import ItemRules
 from pyplay.state.plan.model.forecast import OPAQUE
 from pyplay.state.plan.model.replacements import CREATE_FIRST, Replacement
 from pyplay.state.plan.model.steps import Step, Verdict
@@ -39,8 +39,8 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import Result
     from pyplay.state.calls.examine import Finding
     from pyplay.state.lifecycle.triggers import TaskRunFactory
+    from pyplay.state.predict.worker.item_probe import ItemProbe
     from pyplay.state.predict.worker.planned_conditions import PlannedConditions
-    from pyplay.state.predict.worker.probed_item import ItemProbe
     from pyplay.state.predict.worker.probes import Judgement
     from pyplay.state.recording.worker.ledger_view import LedgerView
     from pyplay.tasks.parts import ItemParts, RunAttempts

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import Variables
     from pyplay.language.templating.templar import Templar
     from pyplay.state.predict.worker.predicted_results import ResultShape
-    from pyplay.state.predict.worker.preview import Preview
+    from pyplay.state.predict.worker.previewer import Preview
     from pyplay.tasks.item_run import ItemRun
 
 # What a command registers under `--check`, which does not run it.

@@ -1,6 +1,6 @@
 """In a worker, make a `Signature`: a digest of all that decides what an action or an undecided item does.
 
-`unchanged_actions` compares signatures with those of the last apply. So a signature covers more than a command line:
+`standing_steps` compares signatures with those of the last apply. So a signature covers more than a command line:
 
     - script: rotate.sh {{ keep }}      # the rendered arguments, and the text of the script
       become_user: backup               # who runs it, also if the inventory says so

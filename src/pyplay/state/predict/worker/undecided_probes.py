@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
     from pyplay.state.plan.model.steps import Step
-    from pyplay.state.predict.worker.probed_item import ItemProbe
+    from pyplay.state.predict.worker.item_probe import ItemProbe
     from pyplay.tasks.parts import RemoteCall, SendCall
     from pyplay.tasks.remote import TaskRemote
 

@@ -4,7 +4,7 @@ Workers attach their reports to task results (see `recording.worker.ledger_view`
 and written together, at the latest before the next task is sent. Each write has two stages, in this order:
 
 1. The identities of the machines that have answered. The ledger accepts a report only if it knows its binding.
-2. The reports. In an apply, the same transaction deletes the intents whose outcome is now recorded. `intent_closing`
+2. The reports. In an apply, the same transaction deletes the intents whose outcome is now recorded. `intent_closer`
    decides which those are.
 
 A plan writes nothing. It uses only the base class, `MachineTracker`, which notes the machines that answer.
@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.writer import Writer
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.recording.controller.intent_closing import IntentCloser
+    from pyplay.state.recording.controller.intent_closer import IntentCloser
     from pyplay.state.recording.controller.read_records import Renewals
     from pyplay.state.recording.worker.attachments import LedgerNotes
     from pyplay.state.recording.worker.ledger_view import LedgerView

@@ -32,7 +32,7 @@ from pyplay.state.recording.controller.opening import (
     record_key,
 )
 from pyplay.state.recording.controller.read_records import Renewals
-from pyplay.state.recording.controller.rollouts import RolloutRecorder, latest_rollouts
+from pyplay.state.recording.controller.rollout_recorder import RolloutRecorder, latest_rollouts
 from pyplay.state.recording.controller.sources import record_sources, sources_digest, sources_of
 from pyplay.state.recording.controller.used_secrets import noting_secrets
 from pyplay.state.recording.git import git_of

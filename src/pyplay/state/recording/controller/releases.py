@@ -19,7 +19,7 @@ from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.revisions import has_revision
 from pyplay.state.recording.controller.net_changes import NetChanges
 from pyplay.state.recording.controller.revisions import runs_by_stack
-from pyplay.state.recording.controller.rollouts import unfinished_of
+from pyplay.state.recording.controller.rollout_recorder import unfinished_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence

@@ -23,7 +23,7 @@ from pyplay.scheduler.play_run import without_omitted
 from pyplay.scheduler.render import Renderer, without_effects
 from pyplay.scheduler.rollout import Rollout, order_hosts, rollout_of
 from pyplay.state.plan.model.removals import Disposition, by_machine
-from pyplay.state.recording.controller.rollouts import manages_resources
+from pyplay.state.recording.controller.rollout_recorder import manages_resources
 from pyplay.state.removal.common.order import RemovalOrder
 
 if TYPE_CHECKING:

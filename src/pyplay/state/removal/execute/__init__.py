@@ -8,7 +8,7 @@ Suppose that a site's file is removed from `/etc/nginx/conf.d`:
    the login depends on it.
 4. `undo_module` calls pyplay's own module for a file. For a package, `by_module` would call the task's module.
 5. `outcomes` and `history_steps` record the result.
-6. `notifying` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
+6. `removal_handlers` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
 
 `in_batches` has the scheduler repeat steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an
 undo, `dry_run` first checks that those can run, and `undo_batches` adds the `pre_tasks` and `post_tasks` of a rolling

@@ -41,7 +41,7 @@ from pyplay.state.removal.common.rules import rule_of
 from pyplay.state.removal.common.selection import removal_command
 from pyplay.state.removal.execute.history_steps import HistorySteps
 from pyplay.state.removal.execute.outcomes import UNREACHABLE, transaction_of, without_claims
-from pyplay.state.removal.undo.undoing import not_undone
+from pyplay.state.removal.undo.run_undo import not_undone
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence

@@ -19,7 +19,7 @@ from pyplay.ledger.runs import amend
 from pyplay.report.shown import join_names
 from pyplay.scheduler.context import Observer
 from pyplay.state.plan.model.removals import Disposition, by_machine
-from pyplay.state.recording.controller.rollouts import unfinished_of
+from pyplay.state.recording.controller.rollout_recorder import unfinished_of
 from pyplay.state.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.selection import PRE_POST_OPTION
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.rollout import Rollout
     from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.removal.execute.notifying import FindPlaybooks, RemovalHandlers
+    from pyplay.state.removal.execute.removal_handlers import FindPlaybooks, RemovalHandlers
     from pyplay.state.removal.execute.remover import Remover
     from pyplay.tasks.contract.messages import TaskResult
 

@@ -11,7 +11,7 @@ Suppose that `bob` is taken out of the list `users`, over which a task loops:
 3. `doubts` finds that `users` is not the host's state, and `uncertain_tasks` that no such task has set it.
 4. `possible_owners` finds no other task that may want bob, and `coverage` says that his own was evaluated.
    With a doubt, `experiment` would plan the earlier revision, unless `remaining_doubts` shows that this cannot help.
-5. `in_scope` puts that together for each claim of the host, and `evidence` decides that bob's has ended.
+5. `scope_claims` puts that together for each claim of the host, and `evidence` decides that bob's has ended.
 6. `search` collects the results of all machines, and `causes` names the edit for the plan.
 
 `loaded_tasks` lists the project's tasks for all of these. `memberships` would take bob out of a group that he has lost.

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.removals import Removal
     from pyplay.state.recording.controller.read_records import ReadRecord
     from pyplay.state.removal.orphans.coverage import PlanCoverage
-    from pyplay.state.removal.orphans.in_scope import ScopeClaims
+    from pyplay.state.removal.orphans.scope_claims import ScopeClaims
     from pyplay.state.removal.orphans.trace import Evaluation
 
 _NOT_NEEDED = "no longer needed by any resource"

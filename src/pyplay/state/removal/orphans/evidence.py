@@ -7,7 +7,7 @@ one of three reasons:
 - its task was evaluated with all its inputs, and left the resource out;
 - its host is no longer in the task's play.
 
-`in_scope` gathers the evidence. The rule stands apart from that so that it can be read and tested as a whole.
+`scope_claims` gathers the evidence. The rule stands apart from that so that it can be read and tested as a whole.
 """
 
 from __future__ import annotations

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim
     from pyplay.state.removal.common.existing import ExistingResources
     from pyplay.state.removal.execute.remover import Remover
-    from pyplay.state.removal.orphans.in_scope import ScopeClaims
+    from pyplay.state.removal.orphans.scope_claims import ScopeClaims
 
 
 def membership_key(user: LedgerEntry, group: str) -> Key:

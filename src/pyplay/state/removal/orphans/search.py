@@ -1,6 +1,6 @@
 """Search the ledger for a plan's orphans, scope by scope.
 
-`in_scope` judges which claims have ended, and this module turns that into removals and notes.
+`scope_claims` judges which claims have ended, and this module turns that into removals and notes.
 
 The plan may lack a resource and yet be unable to show that its claim has ended: its task may have been skipped only
 because a variable is missing. Such a resource is kept, and the user gets the doubt and a command line that removes it.
@@ -30,8 +30,8 @@ from pyplay.state.removal.common.retention import decide
 from pyplay.state.removal.common.selection import count_left, left_note, removal_command, reopened, with_commands
 from pyplay.state.removal.common.stack_notes import stack_notes
 from pyplay.state.removal.orphans.coverage import PlanCoverage
-from pyplay.state.removal.orphans.in_scope import ScopeClaims
 from pyplay.state.removal.orphans.memberships import with_revocations
+from pyplay.state.removal.orphans.scope_claims import ScopeClaims
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.state.removal.undo.observed import changed_database, file_removals, task_of
-from pyplay.state.removal.undo.undoing import RunUndo
+from pyplay.state.removal.undo.run_undo import RunUndo
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence

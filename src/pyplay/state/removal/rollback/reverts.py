@@ -32,10 +32,10 @@ from pyplay.state.recording.worker.protection import RULE, check_removals
 from pyplay.state.removal.common.batches import Schedule, playbook_rollouts
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.actions import with_actions
-from pyplay.state.removal.execute.notifying import with_handlers
 from pyplay.state.removal.execute.outcomes import without_claims
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
+from pyplay.state.removal.execute.removal_handlers import with_handlers
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.remaining_files import notes_on, remaining_files
 from pyplay.state.removal.rollback import remainder
@@ -43,7 +43,7 @@ from pyplay.state.removal.rollback.newer_runs import NewerRuns
 from pyplay.state.removal.rollback.planned import Planned, RevisionActions
 from pyplay.state.removal.rollback.returning import by_hosts, returning_lines
 from pyplay.state.removal.rollback.slots import Slot, slots_of
-from pyplay.state.removal.undo.undoing import has_reported_change
+from pyplay.state.removal.undo.run_undo import has_reported_change
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence

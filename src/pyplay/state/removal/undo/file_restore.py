@@ -13,7 +13,7 @@ from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.edit.editing import matches_pattern
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals
-from pyplay.state.removal.undo.undoing import RunUndo, changes_among
+from pyplay.state.removal.undo.run_undo import RunUndo, changes_among
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -29,7 +29,7 @@ from pyplay.ledger.model import WATCHES
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.apply.worker.applied_calls import AppliedCalls
 from pyplay.state.apply.worker.changed_reads import differing_paths
-from pyplay.state.apply.worker.deviations import difference_line
+from pyplay.state.apply.worker.deviation_check import difference_line
 from pyplay.state.apply.worker.device_commands import DeviceCheck
 from pyplay.state.apply.worker.local_writes import logged_action
 from pyplay.state.apply.worker.observations import is_removed_by_force
@@ -62,7 +62,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.state.lifecycle.item import ItemRules
+    from pyplay.state.lifecycle.item_rules import ItemRules
     from pyplay.state.plan.model.steps import Transfer
     from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.interception import InterceptedRemote

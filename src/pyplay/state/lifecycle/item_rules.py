@@ -9,7 +9,7 @@ If the item fails after it has created its resource, that is marked as tainted, 
 
 The rules must work alike in plain runs, plans and applies. So they are middleware, which `ItemRules.around` puts around
 whatever the item does anyway. What plans and applies add is in `predict.worker.planned_lifecycle` and
-`apply.worker.item_verifier`.
+`apply.worker.applied_item`.
 
 The events in `action_trigger` are `create`, `update` and `destroy`. A `Finding` is a call's result together with its
 resources. `DATA` is the module `pyplay.builtin.data`, which calls no host (see `data_resource`).

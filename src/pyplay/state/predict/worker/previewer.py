@@ -31,7 +31,7 @@ from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.conditions import truth_of
 from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
-from pyplay.state.predict.worker.probed_item import run_with_known_content
+from pyplay.state.predict.worker.item_probe import run_with_known_content
 from pyplay.state.predict.worker.probes import without_known_content
 from pyplay.state.predict.worker.undecided_probes import can_ask_host, extra_call, tolerating_errors
 from pyplay.tasks.actions.registry import action_of
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from pyplay.language.templating.templar import Templar
     from pyplay.state.plan.model.forecast import Forecast
     from pyplay.state.plan.model.steps import Step
-    from pyplay.state.predict.worker.probed_item import ItemProbe
+    from pyplay.state.predict.worker.item_probe import ItemProbe
     from pyplay.tasks.parts import RemoteCall, SendCall
 
 # Without these options, a task still changes the same files in the same places.
