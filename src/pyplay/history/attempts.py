@@ -14,6 +14,8 @@ if TYPE_CHECKING:
 INTENDED, BEGUN, FINISHED, REVERTED = "intended", "begun", "finished", "reverted"
 WITHDRAWN = "withdrawn"
 """The run has passed the host by on purpose, or the user has declined it."""
+UNTOLD = "untold"
+"""In a log from before version 4: another host has failed, and nothing says whether that has stopped this one."""
 
 
 class Attempts:

@@ -40,10 +40,10 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.history.attempts import BEGUN, FINISHED, INTENDED, REVERTED, WITHDRAWN
+from pyplay.history.attempts import BEGUN, FINISHED, INTENDED, REVERTED, UNTOLD, WITHDRAWN
 from pyplay.history.journal import results_by_playbook
-from pyplay.history.old_logs import UNTOLD, upgraded
 from pyplay.language.playbook.addresses import Address
+lazy from pyplay.history.old_logs import upgraded
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -6,7 +6,7 @@ import json
 from pathlib import PurePath
 from typing import TYPE_CHECKING
 
-from pyplay.history.attempts import BEGUN, FINISHED, REVERTED
+from pyplay.history.attempts import BEGUN, FINISHED, REVERTED, UNTOLD
 from pyplay.history.journal import results_by_playbook
 from pyplay.history.origin import playbook_identity
 
@@ -15,8 +15,6 @@ if TYPE_CHECKING:
 
     from pyplay.history.journal import Tables
 
-UNTOLD = "untold"
-"""The stage of a host if another has failed, and nothing says whether that has stopped this one."""
 _RESTRICTING_OPTIONS = ("--tags", "--skip-tags", "--start-at-task", "--target", "--step")
 
 
