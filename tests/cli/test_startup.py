@@ -197,7 +197,7 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
         "pyplay.state",
         "pyplay.state.lifecycle",
         "pyplay.state.lifecycle.modes",
-        "pyplay.state.lifecycle.plain_mode",
+        "pyplay.state.lifecycle.regular_mode",
     }
     packages = {"state", "unknowns", "resources", "ledger"}
     ours = set(ours) - choose_the_mode - {"pyplay.base.state"}

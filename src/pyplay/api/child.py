@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.portable import allow_enough_open_files
 from pyplay.cli.edge import run_guarded
-from pyplay.commands import plain_run, plan_and_apply
+from pyplay.commands import plan_and_apply, regular_run
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import result_record
 from pyplay.run.opening import open_quietly
@@ -106,7 +106,7 @@ def _serve(verb: str, descriptor: int) -> int:
     events = _Events(descriptor)
     caller = Caller(reporters=[events], on_start=lambda run_id: events.send("start", run_id=run_id))
     if verb == "run":
-        code = plain_run.run(RunRequest.of(options), caller)
+        code = regular_run.run(RunRequest.of(options), caller)
     elif verb == "resume":
         from pyplay.commands.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # the other calls need none of it
 

@@ -58,7 +58,7 @@ def _start_zygote(command: str) -> Zygote | None:
     try:
         from pyplay.executor import preload  # noqa: PLC0415  # most commands run nothing
 
-        if command not in ("plan", "apply") and not preload.may_record_plain_runs():
+        if command not in ("plan", "apply") and not preload.may_record_regular_runs():
             return preload.early_zygote()
         from pyplay.commands.preload import applying_zygote, planning_zygote, recording_zygote  # noqa: PLC0415
 

@@ -12,7 +12,7 @@ from pyplay.base.state import timed_name
 from pyplay.ledger.errors import LedgerError
 from pyplay.report.shown import join_names
 from pyplay.run.history_recording.command import CommandRecording
-from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.lockout.login_guard import UNDO, LoginGuard
 from pyplay.state.recording.controller.opening import open_ledger, uses_ledger
 
@@ -62,7 +62,7 @@ def _take_back(
     from pyplay.commands.reverting import carry_out_undo  # noqa: PLC0415  # few applies need these
     from pyplay.state.removal.api import open_lockout_undo  # noqa: PLC0415
 
-    guard.begin_undo(plain_mode())
+    guard.begin_undo(regular_mode())
     name, project = project.run_id, _for_undo(project)
     console.write_note(f"Undoing run {name} on {join_names(sorted(guard.undoing))}, over the existing connection.\n")
     with CommandRecording() as history, closing(open_ledger(project)) as ledger:

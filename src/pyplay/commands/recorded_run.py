@@ -1,4 +1,4 @@
-"""A plain run with the setting `ledger = always`, which records its changes in the ledger."""
+"""A regular run with the setting `ledger = always`, which records its changes in the ledger."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.run.runs import start_workers
 from pyplay.run.worker_session import WorkerSession
-from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.recording.controller.hosts import hosts_of, resolve_intents, review_machines
 from pyplay.state.recording.controller.opening import (
     open_ledger,
@@ -56,7 +56,7 @@ def run_recorded(
         join_stack(project, ledger, stack, project_of(project), is_plain=True)
         resolve_intents(project, ledger)
         recording = Recording(project, ledger, stack, "run")
-        mode = partial(plain_mode, recording.recorder.ledger_view)
+        mode = partial(regular_mode, recording.recorder.ledger_view)
         with closing(WorkerSession(project, start_workers(project, console, playbooks, zygote, mode=mode))) as run:
             code = run.run(project, console, playbooks, observing=partial(_observing, recording, run), **options)
         recording.recorder.taint_triggered()

@@ -1,4 +1,4 @@
-"""Resume a plain run that has stopped: check it in a dry run, let the user decide what is in doubt, and go on."""
+"""Resume a regular run that has stopped: check it in a dry run, let the user decide what is in doubt, and go on."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.vault import VaultSecrets
 from pyplay.commands.later_changes import risks_of_later_runs
 from pyplay.commands.loading import load
-from pyplay.commands.plain_run import run_loaded, work_in_ledger
+from pyplay.commands.regular_run import run_loaded, work_in_ledger
 from pyplay.resume import checkpoint_files, routes
 from pyplay.resume.checkpoint import open_file
 from pyplay.resume.configuration import restore
@@ -26,7 +26,7 @@ from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.history_recording.command import recorded
 from pyplay.run.opening import open_for_planning, open_project, open_quietly
 from pyplay.run.runs import run_playbooks
-from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.file.overrides import absolute, request_of
 
 if TYPE_CHECKING:
@@ -148,7 +148,7 @@ def _dry_run(earlier: Project, checkpoint: Checkpoint, choices: Choices) -> DryR
         yield dry_run.scheduler_context()
 
     try:
-        run_playbooks(project, console, playbooks, mode=plain_mode, needs_addresses=False, tracking=tracking)
+        run_playbooks(project, console, playbooks, mode=regular_mode, needs_addresses=False, tracking=tracking)
     except AuthorError:  # past the places, an error may be due to the tasks that the dry run has skipped
         if not (dry_runs and dry_runs[0].has_found_places()):
             raise

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.plugins.adapters.user_plugins import UserPlugins
-from pyplay.tasks.run_mode import PLAIN_MODE, RunMode
+from pyplay.tasks.run_mode import REGULAR_MODE, RunMode
 
 if TYPE_CHECKING:
     import socket
@@ -83,7 +83,7 @@ class WorkerSetup:
     vault: VaultSecrets | None = None
     interactive: bool = False
     progress: bool = False
-    mode: RunMode = PLAIN_MODE
+    mode: RunMode = REGULAR_MODE
     plugins: UserPlugins = field(default_factory=UserPlugins)
     transport: Callable[..., Transport] | None = None
     before_call: Callable[[], None] = lambda: None

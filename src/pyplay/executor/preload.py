@@ -64,7 +64,7 @@ def early_zygote() -> Zygote:
     return Zygote(load, unpack)
 
 
-def may_record_plain_runs() -> bool:
+def may_record_regular_runs() -> bool:
     """Guess whether `ledger = always` is set, without parsing the settings. A wrong guess only costs time."""
     from pyplay.base.config.settings_load import find_config  # noqa: PLC0415  # only to read the file
 

@@ -120,7 +120,7 @@ def _reduce_block(_: Block) -> tuple[Any, ...]:
 
 
 def _reduce_task(task: Task) -> tuple[Any, ...]:
-    """Reduce a task for pickling, without `arg_origins` and `address`, which a plain run's workers do not need."""
+    """Reduce a task for pickling, without `arg_origins` and `address`, which a regular run's workers do not need."""
     return _rebuild_task, _sent_values(task)
 
 

@@ -2,8 +2,8 @@
 
 This package decides which tasks a host runs again, from the results that the stopped run has recorded.
 
-Every plain run keeps a `journal` of its results. A host's *steps* are its finished tasks. Its *places* are the tasks at
-which it goes on: they have failed, were running, or had left their work uncommitted in a device's session. A task
+Every regular run keeps a `journal` of its results. A host's *steps* are its finished tasks. Its *places* are the tasks
+at which it goes on: they have failed, were running, or had left their work uncommitted in a device's session. A task
 that was sent and not answered is *in doubt*.
 
 The `progress_log` writes each task into the run's log before it is sent, and each result when it has come. Unless the

@@ -1,9 +1,9 @@
-"""The journal: what each host of a plain run has done so far. `progress_log` writes it down.
+"""The journal: what each host of a regular run has done so far. `progress_log` writes it down.
 
 The journal observes the scheduler. It adds an entry (`SentTask`) when a task is sent, and completes it with the result.
 An entry without a result is thus a task that may or may not have run.
 
-Every plain run pays for this, and most never stop. So the journal computes no fingerprints, and keeps a whole result
+Every regular run pays for this, and most never stop. So the journal computes no fingerprints, and keeps a whole result
 only if later tasks may read it, as after `register`.
 """
 
@@ -63,7 +63,7 @@ class ProgressListener:
 
 
 class ProgressJournal(RunProgress):
-    """An observer of a plain run, which wraps the observer of `context`.
+    """An observer of a regular run, which wraps the observer of `context`.
 
     Attributes:
         entries: By host, in the order in which the tasks were sent.

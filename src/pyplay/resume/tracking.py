@@ -1,7 +1,7 @@
-"""Keep a journal around a plain run, and leave a checkpoint if the run stops.
+"""Keep a journal around a regular run, and leave a checkpoint if the run stops.
 
-This is where a run enters the package: `commands.plain_run` wraps the scheduler in `tracked`. The log is concluded in a
-`finally`, so that Ctrl-C and errors in the playbook leave a checkpoint, as a failed task does.
+This is where a run enters the package: `commands.regular_run` wraps the scheduler in `tracked`. The log is concluded in
+a `finally`, so that Ctrl-C and errors in the playbook leave a checkpoint, as a failed task does.
 """
 
 from __future__ import annotations

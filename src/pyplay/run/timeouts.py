@@ -1,4 +1,4 @@
-"""Let a plain run use a database that it can do without, so that one that hangs costs the run less than 2 s."""
+"""Let a regular run use a database that it can do without, so that one that hangs costs the run less than 2 s."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The parts that a mode (plan, apply, a run with a ledger) passes to `ItemRun.run`. A plain run passes none.
+"""The parts that a mode (plan, apply, a run with a ledger) passes to `ItemRun.run`. A regular run passes none.
 
 Most parts are *middleware*: a coroutine function that takes `proceed` and the arguments of one stage of an item. It may
 act before and after `await proceed(...)`, change the arguments or the result, or do the stage's work itself.

@@ -51,7 +51,7 @@ class RunMode:
         return TaskRun(context, task, host, gate)
 
 
-PLAIN_MODE = RunMode()
+REGULAR_MODE = RunMode()
 
 
 def reads_ahead(settings: Settings, options: RunOptions) -> bool:

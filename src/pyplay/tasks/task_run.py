@@ -1,7 +1,7 @@
 """Run one task on one host, including its loop, and combine the item outcomes into one result.
 
-The worker gets each task's run from its `RunMode`, and `item_run` runs each item. In a plain run, that is a `TaskRun`.
-The modes of `state` wrap the `TaskRun`, and give it `TaskHooks`, which choose the `ItemParts` of each item.
+The worker gets each task's run from its `RunMode`, and `item_run` runs each item. In a regular run, that is a
+`TaskRun`. The modes of `state` wrap the `TaskRun`, and give it `TaskHooks`, which choose the `ItemParts` of each item.
 """
 
 from __future__ import annotations
@@ -63,7 +63,7 @@ NO_GATE = TaskGate()
 
 
 class TaskHooks:
-    """What a mode adds to the loop of one task. The defaults are those of a plain run.
+    """What a mode adds to the loop of one task. The defaults are those of a regular run.
 
     Attributes:
         conditions: Evaluates the conditions that belong to no single item.

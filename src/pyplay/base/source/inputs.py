@@ -3,7 +3,7 @@
 `pyplay apply` must see the same inputs as the `pyplay plan` whose plan it applies. So controller-side code reads its
 inputs through the functions here. They delegate to the *view*, the `InputView` that is installed in this process:
 
-- In a plain run, the view asks the system.
+- In a regular run, the view asks the system.
 - While a plan is made, a view from `state.plan.snapshot` asks the system and records each result.
 - During an apply, another view replays the recorded results.
 
@@ -58,16 +58,16 @@ class Stream(str):
 
 
 class InputView:
-    """The view of a plain run, which asks the system directly. The recording and replaying views derive from it."""
+    """The view of a regular run, which asks the system directly. The recording and replaying views derive from it."""
 
     is_live = True
     """Whether results come straight from the system, without being recorded or replayed."""
     is_remote = False
     """Whether this process is a cluster's worker, and so runs on another machine than the controller."""
     began: dt.datetime | None = None
-    """The local time at which the plan was made, or None in a plain run."""
+    """The local time at which the plan was made, or None in a regular run."""
     seed = ""
-    """A secret from which a plan's workers and its apply derive the same new passwords. Empty in a plain run."""
+    """A secret from which a plan's workers and its apply derive the same new passwords. Empty in a regular run."""
 
     def query_path[T](self, function: Callable[[Any], T], path: StrPath) -> T:
         """Return `function(path)`, where `function` inspects the file system, like `os.stat`. Raises OSError."""

@@ -53,7 +53,7 @@ ADHOC = (
 @click.argument("pattern", metavar="PATTERN")
 def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
-    from pyplay.commands.plain_run import mode_of, observing_of  # noqa: PLC0415  # --help and --version need none of it
+    from pyplay.commands.regular_run import mode_of, observing_of  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.run import adhoc, opening  # noqa: PLC0415
     from pyplay.run.history_recording.command import recorded  # noqa: PLC0415
 

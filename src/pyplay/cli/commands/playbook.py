@@ -24,7 +24,7 @@ RESUMABLE = (
     ),
 )
 PLAYBOOK = (*RESUMABLE, o.option("--start-at-task", metavar="NAME", help="Start at the task with this name."))
-_PLAIN_RUN = (
+_REGULAR_RUN = (
     o.option("--step", is_flag=True, help="Ask before each task."),
     o.option("--run-pending-handlers", is_flag=True, help="Also run the handlers that an earlier run left pending."),
 )
@@ -53,7 +53,7 @@ Run `pyplay help` for a summary of each command.
 
 @click.command(cls=o.Command, help=_HELP)
 @o.shared(
-    o.INVENTORY, TAGS, o.RUN, PLAYBOOK, _PLAIN_RUN, o.CONNECTION, o.BECOME, o.VAULT, LISTING_OPTIONS, o.LIVE, o.COMMON
+    o.INVENTORY, TAGS, o.RUN, PLAYBOOK, _REGULAR_RUN, o.CONNECTION, o.BECOME, o.VAULT, LISTING_OPTIONS, o.LIVE, o.COMMON
 )
 @version_option
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
@@ -63,6 +63,6 @@ def command(**params: Any) -> int:
         from pyplay.cli.tools.listing import print_listing  # noqa: PLC0415  # only needed for listings
 
         return print_listing(params)
-    from pyplay.commands.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
+    from pyplay.commands.regular_run import run  # noqa: PLC0415  # --help and --version need none of it
 
     return run(o.request(params), o.caller(params))

@@ -54,9 +54,9 @@ _PULL = (
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check out a repository, and run a playbook from it on this machine."""
-    from pyplay.commands.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.commands.pull.checkout import Repository  # noqa: PLC0415
     from pyplay.commands.pull.flow import PullRequest, pull  # noqa: PLC0415
+    from pyplay.commands.regular_run import run  # noqa: PLC0415  # --help and --version need none of it
 
     if not params["url"]:
         raise OptionsError.of("pull-url", "URL for repository not specified", help="pass it with -U")

@@ -12,7 +12,7 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.run import adhoc
 from pyplay.run.opening import open_project
 from pyplay.run.request import RunRequest
-from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.tasks.contract.events import Reporter
 
 if TYPE_CHECKING:
@@ -92,7 +92,7 @@ def check_out(repository: Repository, directory: str, caller: Caller, verbosity:
     with console.reporting():
         if repository.module == "hg":
             project.search.find("hg")  # raises if its collection is missing, and says how to install it
-        code = adhoc.run(project, console, plain_mode)
+        code = adhoc.run(project, console, regular_mode)
     if watch.has_edits:
         console.remark("Use --clean to discard the local modifications, or --force to run the playbook with them.")
     return code, watch.changed

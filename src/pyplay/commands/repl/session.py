@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import AD_HOC
-from pyplay.commands.plain_run import mode_of, observing_of
+from pyplay.commands.regular_run import mode_of, observing_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.builtin import is_builtin
 from pyplay.language.playbook.walk import tasks_of

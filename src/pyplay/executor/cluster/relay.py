@@ -43,7 +43,7 @@ from pyplay.tasks.contract.executor import Notice
 from pyplay.tasks.contract.messages import HeldRound
 from pyplay.tasks.hosts.host_keys import host_key_asker
 from pyplay.tasks.hosts.passphrases import passphrase_asker
-from pyplay.tasks.run_mode import PLAIN_MODE
+from pyplay.tasks.run_mode import REGULAR_MODE
 from pyplay.transport.shipping.reject_list import DEFAULT_FILE
 
 if TYPE_CHECKING:
@@ -73,7 +73,7 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
     noting_view = NotingView(inputs.view(), is_installed)
     view = inputs.install(noting_view)
     with noting() as bundle:  # the session sets itself up in the same way
-        setup = setup_of(replace(worker_inputs, mode=PLAIN_MODE) if planned else worker_inputs, log)
+        setup = setup_of(replace(worker_inputs, mode=REGULAR_MODE) if planned else worker_inputs, log)
         inputs.on_controller(os.path.exists, worker_inputs.settings.plugin_filters_cfg or DEFAULT_FILE)
     load_for_hosts(contacts_host=False, connects=will_connect(worker_inputs))  # once, for all relays
     inputs.install(view)

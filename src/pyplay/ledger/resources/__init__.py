@@ -9,5 +9,5 @@ Suppose that an apply runs `postgresql_db: {name: shop}`:
 4. `kept` describes the undo data that comes with a change, and `undo` how the module removes the database again.
 
 `kinds` says what is special about files, users and so on, and `cloud` how to find a resource by the id that a cloud has
-given it. Plain runs do not load this package.
+given it. Regular runs do not load this package.
 """

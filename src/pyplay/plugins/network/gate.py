@@ -1,7 +1,7 @@
 """The one place that decides whether a request reaches a device.
 
 Each transport describes what it is about to send as `Request`s, and asks its session's `Gate`. The gate has a policy
-for the current call: none in a plain run, a `DryRun` in a plan, and a `Review` in an apply.
+for the current call: none in a regular run, a `DryRun` in a plan, and a `Review` in an apply.
 """
 
 from __future__ import annotations

@@ -1,1 +1,1 @@
-"""Support for the graph strategy, `pyplay graph` and `--target`. Plain runs do not load this package."""
+"""Support for the graph strategy, `pyplay graph` and `--target`. Regular runs do not load this package."""

@@ -14,7 +14,7 @@ An apply runs the playbooks again, from the plan's snapshot. Suppose that the pl
 6. `applied_calls` sends the planned state along with the call, and the host writes only if it finds that state.
 
 Each check comes before its change. What the plan could not know, and what the playbook itself has caused since, runs as
-in a plain run (`unplanned`). The `summary` names those changes.
+in a regular run (`unplanned`). The `summary` names those changes.
 
 `progress` holds the apply's state, and defines the interface through which `features` and `removals` attach to it.
 """

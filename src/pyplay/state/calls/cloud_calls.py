@@ -137,7 +137,7 @@ class CloudCall:
         return hashlib.sha256(ascii(answers).encode()).hexdigest()[:16] if all(answers) else ""
 
     async def _run_untracked(self, failed: Finding) -> Finding:
-        """Make the call as a plain run would, with a warning, because the search for its resources has `failed`."""
+        """Make the call as a regular run would, with a warning, because the search for its resources has `failed`."""
         finding = await self._send(self._module, self._args, real=True)
         if not finding.result.get("failed"):
             warning = f"cannot tell which resources {self._module} manages: {failed.result.get('msg')}"

@@ -88,7 +88,7 @@ class Finding:
     """The outcome of `examine`.
 
     Attributes:
-        result: The module's result, as a plain run would see it.
+        result: The module's result, as a regular run would see it.
         resources: The resources that the host reported.
         contradicted: Whether the host's state differed from the approved call. If so, nothing was changed, and
             `resources` describes the actual state.

@@ -1,6 +1,6 @@
 """Compare an entry with what has been read on its host. If the user accepts the drift, update the entry.
 
-An entry is compared with its reading. One without a reading is compared with what its tasks ask for (see `replaying`).
+An entry is compared with its reading. One without a reading is compared with what its tasks ask for (see `replayer`).
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Check an entry that has no reading, by repeating its calls in check mode.
 
-Such an entry is from a release before 0.8, from a plain run or from an interrupted apply. The next apply reads it.
+Such an entry is from a release before 0.8, from a regular run or from an interrupted apply. The next apply reads it.
 
 For an entry with a reading, `Replayer.ignore_unmanaged` only drops the differences that its task would leave alone.
 """

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool, is_recreated: bool) -> Finding:
     """Return the finding of `pyplay.builtin.data`, which calls no host.
 
-    `replaces` is false in a plain run. That records nothing, so that the next apply still sees the change.
+    `replaces` is false in a regular run. That records nothing, so that the next apply still sees the change.
     `is_recreated` says that the apply has just removed the resource, so the worker's cached entries are out of date.
     """
     ledger_view = recorder.ledger_view

@@ -1,4 +1,4 @@
-"""The mode of a plain run beside a ledger: it records nothing, but `prevent_destroy` holds.
+"""The mode of a regular run beside a ledger: it records nothing, but `prevent_destroy` holds.
 
 A database that an apply has protected must not fall to `state: absent` just because somebody runs the playbook without
 a plan. So each module call that may remove something is first shown to `ledger_guard`.
@@ -12,7 +12,7 @@ from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
-from pyplay.state.lifecycle.plain_mode import PlainMode
+from pyplay.state.lifecycle.regular_mode import RegularMode
 from pyplay.state.recording.worker.claiming import may_destroy, may_manage
 from pyplay.tasks.interception import InterceptedRemote
 from pyplay.tasks.run_mode import RunMode, RunnableTask
@@ -34,7 +34,7 @@ class GuardMode(RunMode):
 
     def __init__(self, playbooks: Sequence[str]) -> None:
         self._playbooks = playbooks
-        self._plain = PlainMode()
+        self._regular = RegularMode()
         self._guarded: TaskContext | None = None
         self._guard: LedgerGuard | None = None
 
@@ -44,7 +44,7 @@ class GuardMode(RunMode):
             return TaskRun(context, task, host, gate)
         if self._guarded is None:  # a worker has one context
             self._guarded = replace(context, remote=partial(self._remote, context))
-        return self._plain.task_run(self._guarded, task, host, gate)
+        return self._regular.task_run(self._guarded, task, host, gate)
 
     def _remote(self, context: TaskContext, request: RemoteRequest) -> Remote:
         """Return the `Remote` through which an action calls its modules, with the guard in front of each call."""

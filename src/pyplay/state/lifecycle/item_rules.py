@@ -7,8 +7,8 @@
 
 If the item fails after it has created its resource, that is marked as tainted, and the next apply replaces it.
 
-The rules must work alike in plain runs, plans and applies. So they are middleware, which `ItemRules.around` puts around
-whatever the item does anyway. What plans and applies add is in `predict.worker.planned_lifecycle` and
+The rules must work alike in regular runs, plans and applies. So they are middleware, which `ItemRules.around` puts
+around whatever the item does anyway. What plans and applies add is in `predict.worker.planned_lifecycle` and
 `apply.worker.applied_item`.
 
 The events in `action_trigger` are `create`, `update` and `destroy`. A `Finding` is a call's result together with its
@@ -47,7 +47,7 @@ from pyplay.tasks.actions.base import NO_JOB_KEY, ActionRefused
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.keywords import flag
-from pyplay.tasks.run_mode import PLAIN_MODE, RunnableTask
+from pyplay.tasks.run_mode import REGULAR_MODE, RunnableTask
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -89,7 +89,7 @@ def with_rules(run: TaskRun, ledger_view: LedgerView | None) -> RunnableTask:
     def parts(recorder: ItemRecorder) -> ItemParts:
         if run.task.lifecycle is None:
             return replace(recorder.parts(), find_unchanged=find_unchanged)
-        return ItemRules(recorder, PLAIN_MODE.task_run, replaces=False).around(recorder.parts())
+        return ItemRules(recorder, REGULAR_MODE.task_run, replaces=False).around(recorder.parts())
 
     return RecordedTask(run, ledger_view, parts)
 
@@ -226,7 +226,7 @@ class ItemRules:
                 message = f"'{name}' has no effect without {requirement}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
                 hint = "use `pyplay apply`"
-                if name == TRIGGERED_BY:  # not every change of a plain run leaves a trace
+                if name == TRIGGERED_BY:  # not every change of a regular run leaves a trace
                     hint += "; if this run should trigger a replacement but the next plan has none, add --replace"
                 templar.notices.append(replace(warning, help=hint))
         if rules.ignore_changes is not None:

@@ -1,4 +1,4 @@
-"""Consult the ledger for `prevent_destroy` in a plain run, which otherwise has nothing to do with the ledger.
+"""Consult the ledger for `prevent_destroy` in a regular run, which otherwise has nothing to do with the ledger.
 
 `guard_mode` asks here before a call such as `state: absent`. The call is tried in check mode to learn what it would
 remove. If the ledger cannot be read in time, the call is refused, since the resource may be protected. Tasks that

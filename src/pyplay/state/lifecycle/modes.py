@@ -15,15 +15,15 @@ if TYPE_CHECKING:
     from pyplay.tasks.run_mode import RunMode
 
 
-def plain_mode(ledger_view: LedgerView | None = None) -> RunMode:
+def regular_mode(ledger_view: LedgerView | None = None) -> RunMode:
     """Return the mode of a run without a plan. With a ledger, it also logs what tasks read."""
-    from pyplay.state.lifecycle.plain_mode import PlainMode  # noqa: PLC0415  # see the docstring
+    from pyplay.state.lifecycle.regular_mode import RegularMode  # noqa: PLC0415  # see the docstring
 
     if ledger_view is None:
-        return PlainMode()
+        return RegularMode()
     from pyplay.state.recording.worker.task_reads import ReadLoggingMode  # noqa: PLC0415
 
-    return ReadLoggingMode(PlainMode(ledger_view))
+    return ReadLoggingMode(RegularMode(ledger_view))
 
 
 def guard_mode(playbooks: Sequence[str]) -> RunMode:

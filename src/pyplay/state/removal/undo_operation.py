@@ -1,6 +1,6 @@
 """An undo, which reverts the changes that the ledger has recorded for one run.
 
-It locks the hosts, has `undoing` choose the removals, *probes* them by trying them in check mode, shows them, gets
+It locks the hosts, has `run_undo` choose the removals, *probes* them by trying them in check mode, shows them, gets
 approval, and carries them out.
 
 A *stack* is one playbook's share of the ledger, and a *scope* is the machine or server that has a resource.

@@ -1,7 +1,7 @@
 """Give ansible-core a file or tree of the controller as a plan has read it.
 
 Nothing here knows how an action treats links. They stay links with the same text, and what they lead to is put at the
-same place relative to them. So any action finds what it would find in a plain run.
+same place relative to them. So any action finds what it would find in a regular run.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Before a host's first task in an apply, have it compared with what the plan saw. A difference stops it untouched.
 
 Each task checks its own resources, too, but by then the host would be half changed. This module runs in the controller
-and decides what is compared when. Workers make the comparison in `comparing`.
+and decides what is compared when. Workers make the comparison in `comparison_run`.
 
 What the apply itself has changed must not count as a difference. Say that web1 and web2 run one after the other under
 `serial`, and both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is left out. To

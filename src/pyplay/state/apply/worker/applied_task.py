@@ -3,7 +3,7 @@
 An apply repeats the tasks that only read, such as `stat`, and they may find something else now. That matters only if it
 changes what a later task does. So there are three stages:
 
-1. If a read has changed since the plan, `deviations` checks that the task still does what the plan showed.
+1. If a read has changed since the plan, `deviation_check` checks that the task still does what the plan showed.
 2. `applied_item` runs each item, and checks it against its planned step.
 3. If the task's own result differs from the plan's, the variables that it sets keep the plan's value beside the new
    one, in a `Versions` (see `rereads`). The first stage of later tasks compares the two.

@@ -1,7 +1,8 @@
 """The mode in which workers apply a plan: for each task that a worker is sent, it chooses how the task is checked.
 
 - An ordinary task runs as an `AppliedTask`, which stops the host if it would not do what the plan showed.
-- A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw (`comparing`).
+- A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw
+  (`comparison_run`).
 - An `UncheckedRound` says that the host has tasks which the plan could not predict. If this task is one of them, or
   reads their variables, it runs without the checks (`unplanned`). It also says which variables the stopped hosts lack
   (`stopped_hosts`).

@@ -2,7 +2,7 @@
 
 Each probe of a plan has observed the state of its resources: `/etc/motd` had the mode 0644 and a certain digest, for
 example. The user has approved changes to that state, so an apply reads the resources again before a host's first task
-(`comparing`). This module says which of them must still be the same, and puts their differences into words: `path
+(`comparison_run`). This module says which of them must still be the same, and puts their differences into words: `path
 /etc/motd: mode was 0644 in the plan, but is now 0600`.
 """
 

@@ -1,8 +1,8 @@
 """Compare what a task reads during an apply with what it read in the plan, and keep both.
 
 An apply gathers facts and runs `stat` again, because a plan does not freeze the host. If a result differs, its
-variables keep both values, and `deviations` checks whether that changes a later task. If so, `changed_reads` tells the
-user which read was the cause.
+variables keep both values, and `deviation_check` checks whether that changes a later task. If so, `changed_reads` tells
+the user which read was the cause.
 
 A volatile value, such as the time of day, always differs. A file that contains one could never match its plan. So
 arguments still get the plan's value, and only conditions get the new one. An apply that uses its own time

@@ -1,8 +1,8 @@
 """Print a plan as text. The input is what `pyplay plan --json` prints (see `plan.render.document`).
 
 A plan is only useful if somebody reads it. So each change is printed once for all its hosts (`sections`), and without
--v the steps that are expected to change nothing, or are as in the last apply, are only counted (`entries`). This module
-puts the text together, and writes the summary at its end.
+-v the steps that are expected to change nothing, or are as in the last apply, are only counted (`paragraphs`). This
+module puts the text together, and writes the summary at its end.
 """
 
 from __future__ import annotations

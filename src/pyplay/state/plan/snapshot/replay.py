@@ -320,7 +320,7 @@ class Replay(SnapshotView):
         return value if CURRENT.get() in (LIVE, NESTED) else self.records.get(f"{VARIABLE} {name}", value)
 
     def _answered(self, question: inputs.Question, key: str, value: Any) -> None:
-        """Record nothing. A value that the plan did not record is computed afresh, as in a plain run."""
+        """Record nothing. A value that the plan did not record is computed afresh, as in a regular run."""
 
 
 def disputed_lines(paths: Iterable[str]) -> list[str]:

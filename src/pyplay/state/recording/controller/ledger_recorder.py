@@ -172,9 +172,9 @@ class LedgerRecorder(MachineTracker):
     @property
     def _intents(self) -> IntentCloser:
         if self._closer is None:
-            from pyplay.state.recording.controller import intent_closing  # noqa: PLC0415
+            from pyplay.state.recording.controller import intent_closer  # noqa: PLC0415
 
-            self._closer = intent_closing.IntentCloser(self._ledger, self._run)
+            self._closer = intent_closer.IntentCloser(self._ledger, self._run)
         return self._closer
 
     @cached_property

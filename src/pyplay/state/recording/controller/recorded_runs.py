@@ -1,4 +1,4 @@
-"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`.
+"""Record a run in the ledger. This serves applies, imports, and regular runs with the setting `ledger = always`.
 
 Each run gets a document that says who ran what, and when. `pyplay undo` finds a run's changes by its name. `Recording`
 writes that document, and sets up the `LedgerRecorder` that writes the resources in between.
@@ -160,7 +160,7 @@ class Recording:
 def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
     """Record that the project `owner` uses `stack`.
 
-    Raises LedgerError if the stack is another project's, or if the ledger has another key. A plain run is
+    Raises LedgerError if the stack is another project's, or if the ledger has another key. A regular run is
     only warned of the key, because playbooks must work without the ledger.
     """
     check_stack(project, ledger, stack, owner)

@@ -1,6 +1,6 @@
 """Tell the ledger which secrets a run has used, and where it may have written them. Every kind of run does so.
 
-A plain run may put a password into a file with `shell`. A later drift check must not show it in a diff, even without
+A regular run may put a password into a file with `shell`. A later drift check must not show it in a diff, even without
 the vault. See `ledger.old_secrets` and `ledger.secret_runs` for what is stored.
 """
 
@@ -68,7 +68,7 @@ def _open_and_write(project: Project, hosts: set[str]) -> None:
     from pyplay.state.recording.controller.opening import key_problem, open_ledger  # noqa: PLC0415
 
     with closing(open_ledger(project)) as ledger:
-        # A plain run neither makes a workspace, nor upgrades a ledger that colleagues use with an older release.
+        # A regular run neither makes a workspace, nor upgrades a ledger that colleagues use with an older release.
         if ledger.lineage() and is_current(ledger.database) and not key_problem(ledger):
             _write(project, ledger, hosts)
 

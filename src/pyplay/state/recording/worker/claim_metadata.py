@@ -152,8 +152,8 @@ def text_to_save(item: ItemRun, call: Call, call_options: Mapping[str, Any]) -> 
     sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
     if call.module != "copy" or "src" not in sent_files or "_size" not in call.args or not _allows_diff(item):
         return None
-    is_plain_run = inputs.view().is_live
-    if is_plain_run:  # a plain run does not mark what a secret store has given, so the text could hold a secret
+    is_regular_run = inputs.view().is_live
+    if is_regular_run:  # a regular run does not mark what a secret store has given, so the text could hold a secret
         return None
     if 0 < item.context.settings.max_diff_size < call.args["_size"]:
         return None

@@ -95,7 +95,7 @@ class LedgerView:
     @cached_property
     def lifecycle(self) -> RuleRecords:
         """The ledger entries and task history that lifecycle rules need."""
-        from pyplay.state.recording.worker import rule_records  # noqa: PLC0415  # rarely needed in plain runs
+        from pyplay.state.recording.worker import rule_records  # noqa: PLC0415  # rarely needed in regular runs
 
         return rule_records.RuleRecords(self.ledger, self.reads, self.stack, is_planning=not self.records)
 

@@ -33,7 +33,7 @@ async def check_unprotected(
 ) -> None:
     """Raise ActionRefused if the call would remove a resource that `prevent_destroy` protects.
 
-    A plan normally checks that in advance. This covers plain runs, and the tasks that a plan could not predict.
+    A plan normally checks that in advance. This covers regular runs, and the tasks that a plan could not predict.
 
     `lifts` means that the task has `prevent_destroy: false`. That lifts the protection of the task's own resource only.
     `protections` returns those of a scope. The call is tried in check mode with `request`.

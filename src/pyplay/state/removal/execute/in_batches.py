@@ -22,7 +22,7 @@ from pyplay.report.shown import join_names
 from pyplay.run.console import Console
 from pyplay.scheduler.context import Observer
 from pyplay.state.calls.direct_calls import OpenPlay, base_directory, on_recorded_way
-from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.state.removal.execute.remover import FAILED
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
@@ -64,7 +64,7 @@ class RemovalWorkers:
         remover: Remover,
         project: Project,
         batches: Iterable[RemovalBatch],
-        mode: Callable[[], RunMode] = plain_mode,
+        mode: Callable[[], RunMode] = regular_mode,
     ) -> None:
         names = {name for batch in batches for name in batch.names}
         (self.play,) = project.loader.load_text(_EMPTY_PLAY, AD_HOC, basedir=base_directory(remover.project))

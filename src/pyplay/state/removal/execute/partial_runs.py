@@ -24,7 +24,7 @@ from pyplay.run.stack_names import playbook_name
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.play_run import PlayRun
-from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.read_only_tasks import is_reading_command_task
 from pyplay.state.removal.execute.by_module import MAX_REASON_LENGTH
 from pyplay.state.removal.execute.in_batches import RemovalWorkers
@@ -92,7 +92,7 @@ class PartialRuns(Observer):
     def workers(self, batches: Iterable[RemovalBatch] = ()) -> RemovalWorkers:
         """Return the workers of the operation. The first call must pass all its `batches`."""
         if self._workers is None:
-            mode = partial(plain_mode, self._recording.recorder.ledger_view if self._recording else None)
+            mode = partial(regular_mode, self._recording.recorder.ledger_view if self._recording else None)
             self._workers = RemovalWorkers(self._remover, self.project, batches, mode)
             self._workers.lacks_variables = self._recording is not None
         return self._workers

@@ -27,7 +27,7 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.run.pending_work.tracker import PendingTracker, with_removed
 from pyplay.run.project import Project
-from pyplay.state.lifecycle.modes import plain_mode
+from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.controller.pending_work import pending_store
 from pyplay.state.removal.common.batches import HostTask
@@ -266,7 +266,7 @@ class RemovalHandlers:
             hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
         if hosts_by_play:
             kept = {removal.machine for removal in removals if removal.probe.may_lock_out}
-            self.runs.workers().session.log_in(hosts_by_play, kept, plain_mode())
+            self.runs.workers().session.log_in(hosts_by_play, kept, regular_mode())
 
     def _save(self, pending: ByHost) -> None:
         """Store the `pending` handlers of some hosts, besides those that stay pending there."""

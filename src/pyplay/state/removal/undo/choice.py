@@ -93,7 +93,7 @@ def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
 
 
 def unrecorded_after(ledger: Ledger, run: RunRecord, hosts: Collection[str]) -> Iterator[str]:
-    """Yield a note if the history has a later change of `hosts` that the ledger lacks, such as that of a plain run."""
+    """Yield a note if the history has a later change of `hosts` that the ledger lacks, such as a regular run's."""
     recorded = {each.name for each in read_runs(ledger)}
     later = {host: name for host, name in (later_changes(run.name, hosts) or {}).items() if name not in recorded}
     if later:

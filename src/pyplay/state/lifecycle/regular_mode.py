@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import Round
 
 
-class PlainMode(RunMode):
+class RegularMode(RunMode):
     """Runs tasks with their lifecycle rules. With a `ledger_view`, their results carry the updates for the ledger."""
 
     def __init__(self, ledger_view: LedgerView | None = None) -> None:

@@ -10,7 +10,7 @@ from pyplay.commands.loading import load
 from pyplay.resume.tracking import tracked
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_project
-from pyplay.state.lifecycle.modes import guard_mode, plain_mode
+from pyplay.state.lifecycle.modes import guard_mode, regular_mode
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -51,7 +51,7 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
     from pyplay.run.runs import run_playbooks  # noqa: PLC0415  # slow to import: it loads asyncio
 
     mode = mode_of(project)
-    if mode is plain_mode:
+    if mode is regular_mode:
         return run_playbooks(project, console, playbooks, zygote, mode=mode, needs_addresses=False, tracking=tracking)
     from pyplay.commands.unrecorded import warning_of_unrecorded  # noqa: PLC0415  # only beside a ledger
 
@@ -61,7 +61,7 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
 
 def mode_of(project: Project) -> Callable[[], RunMode]:
     """Return the mode of a run that records nothing. Beside a ledger, it protects resources."""
-    return partial(guard_mode, tuple(project.request.playbooks)) if project.has_ledger() else plain_mode
+    return partial(guard_mode, tuple(project.request.playbooks)) if project.has_ledger() else regular_mode
 
 
 def observing_of(project: Project) -> Observing:
