@@ -97,7 +97,8 @@ def test_a_module_that_is_ended_removes_its_temporary_file(tmp_path: Path) -> No
             with replacing.Replacement({str(tmp_path / "f")!r}) as new:
                 new.write(b"half")
                 print("ready", file=sys.stderr, flush=True)
-                time.sleep(30)  # until the test kills it
+                for _ in range(600):  # a signal that arrives just before a sleep does not interrupt it
+                    time.sleep(0.05)
         main(run, {{"options": {{}}}})
     """)
     child = subprocess.Popen(
