@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source.git import git_output
+from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.location import root_of
-from pyplay.state.plan.model.checkout import Checkout
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -13,10 +13,10 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Origin
 from pyplay.history.pending_work import PendingKind, PendingWork
 from pyplay.language.inventory.fragment import Fragment, GroupPart
+from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
-from pyplay.state.plan.model.checkout import Checkout
 from pyplay.state.plan.model.removals import (
     Advice,
     Disposition,

@@ -27,8 +27,8 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
     from pyplay.history.pending_work import PendingWork
+    from pyplay.ledger.checkout import Checkout
     from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.state.plan.model.checkout import Checkout
     from pyplay.state.plan.model.replacements import Replacement
 
 

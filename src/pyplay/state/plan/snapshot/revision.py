@@ -47,9 +47,9 @@ from pyplay.tasks.actions.fetch import local_path
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping
 
+    from pyplay.ledger.checkout import Checkout
     from pyplay.ledger.revisions import StoredRevision
     from pyplay.run.project import Project
-    from pyplay.state.plan.model.checkout import Checkout
     from pyplay.state.plan.model.records import Proposal
     from pyplay.state.plan.model.steps import Step
 

@@ -17,10 +17,10 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.documents import WANTED
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.runs import read_runs
-from pyplay.state.plan.model.checkout import Checkout
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator

@@ -34,13 +34,13 @@ from pyplay.base.source.read_log import Read
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.walk import tasks_of
+from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_documents
 from pyplay.ledger.selection import Entries, Selection
-from pyplay.state.plan.model.checkout import Checkout
 from pyplay.state.recording.worker.attachments import notes_of, reads_of
 
 if TYPE_CHECKING:
