@@ -6,19 +6,16 @@ changes nothing in the file's entry, so only this record shows that your plan is
 A run counts as wanting every claim of its hosts, except those that its plan has found ended. It need not report the
 resource: a task with `when: not installed.stat.exists` does so only once.
 
-So the document is small. For each host it has the `latest` run, and under `earlier` the claims that this run did not
-want, each with the last run that did.
+So the document is small: for each host it has the last run, and only the claims that this run did not declare.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
 from itertools import takewhile
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.ledger.checkout import Checkout
-from pyplay.ledger.documents import WANTED
+from pyplay.ledger.kinds.last_declared import LAST_DECLARED, DeclaringRun, HostRuns
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.runs import read_runs
 
@@ -34,51 +31,33 @@ ClaimId = tuple[str, int]
 """The host of a claim, and its `Claim.order`: the number that it got when it was first recorded."""
 
 
-class WantingRun(NamedTuple):
-    """A run. `serial` is the ledger's count of writes after it began, which orders it without trusting a clock."""
-
-    name: str = ""
-    serial: int = 0
-    checkout: Checkout = Checkout()
-
-
 class LastDeclared:
-    """The runs that last wanted the claims of `stack`."""
+    """The runs that last declared the claims of `stack`."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
-        self.document = ledger.document(WANTED, stack)
-        self.hosts: dict[str, Any] = self.document.body or {}
+        self._stored = LAST_DECLARED.stored(ledger, stack)
+        self._hosts = self._stored.value
 
-    def of(self, host: str, order: int) -> WantingRun:
-        """Return the run that last wanted a claim. It is empty if no run is recorded."""
-        if host not in self.hosts:
-            return WantingRun()
-        runs = self.hosts[host]
-        name, serial, checkout = runs["earlier"].get(str(order), runs["latest"])
-        return WantingRun(name, serial, Checkout(*checkout))
+    def of(self, host: str, order: int) -> DeclaringRun:
+        """Return the run that last declared a claim. It is empty if no run is recorded."""
+        if runs := self._hosts.get(host):
+            return runs.earlier.get(order, runs.latest)
+        return DeclaringRun()
 
     def has_ended(self, claim: Claim) -> bool:
-        """Whether the last run on the host of `claim` has found that no task wants it."""
-        return claim.host in self.hosts and str(claim.order) in self.hosts[claim.host]["earlier"]
+        """Whether the last run on the host of `claim` has found that no task declares it."""
+        return claim.host in self._hosts and claim.order in self._hosts[claim.host].earlier
 
     def latest_name(self, host: str) -> str:
         """Return the name of the last run that had `host`, or ""."""
-        return self.hosts[host]["latest"][0] if host in self.hosts else ""
+        return self._hosts[host].latest.name if host in self._hosts else ""
 
-
-def wanted_document(
-    ledger: Ledger, stack: str, run: WantingRun, hosts: Collection[str], unwanted: Iterable[ClaimId] = ()
-) -> Document:
-    """Return the document to store if `run` wants all claims of `hosts` but the `unwanted` ones."""
-    unwanted_by_host = defaultdict[str, list[int]](list)
-    for host, order in unwanted:
-        unwanted_by_host[host].append(order)
-    stored = LastDeclared(ledger, stack)
-    body = dict(stored.hosts)
-    for host in hosts:
-        earlier = {str(order): stored.of(host, order) for order in unwanted_by_host[host]}
-        body[host] = {"latest": run, "earlier": earlier}
-    return replace(stored.document, body=body)
+    def after(self, run: DeclaringRun, hosts: Collection[str], ended: Iterable[ClaimId]) -> Document:
+        """Return the document to store if `run` declares all claims of `hosts` but the `ended` ones."""
+        earlier = defaultdict[str, dict[int, DeclaringRun]](dict)
+        for host, order in ended:
+            earlier[host][order] = self.of(host, order)
+        return self._stored.with_value({**self._hosts, **{host: HostRuns(run, earlier[host]) for host in hosts}})
 
 
 def is_given_up(ledger: Ledger, entry: LedgerEntry, needs_task: bool) -> bool:  # noqa: FBT001  # a callback
@@ -97,7 +76,7 @@ def _is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
 def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
     """Whether a run that has not been undone has found that no task wants `claim`."""
     wanted = LastDeclared(ledger, claim.stack)
-    if str(claim.order) not in wanted.hosts.get(claim.host, {}).get("earlier", ()):
+    if not wanted.has_ended(claim):
         return False
     runs = [run for run in read_runs(ledger) if run.stack == claim.stack and claim.host in run.seen and not run.reverts]
     last_wanting = wanted.of(claim.host, claim.order).name

@@ -15,6 +15,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Severity
 from pyplay.ledger.documents import new_run, update
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.last_declared import DeclaringRun
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import Document, Transaction
@@ -23,7 +24,7 @@ from pyplay.ledger.projects import record_project
 from pyplay.ledger.runs import amended
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
-from pyplay.state.recording.controller.last_declared import ClaimId, WantingRun, wanted_document
+from pyplay.state.recording.controller.last_declared import ClaimId, LastDeclared
 from pyplay.state.recording.controller.ledger_recorder import LedgerRecorder
 from pyplay.state.recording.controller.opening import (
     check_stack,
@@ -136,8 +137,8 @@ class Recording:
         update(self.ledger, lambda: Transaction(put=[self._wanted(hosts, unwanted)]))
 
     def _wanted(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> Document:
-        run = WantingRun(self.run, self.ledger.serial(), self._checkout._replace(root=""))
-        return wanted_document(self.ledger, self.stack, run, hosts, unwanted)
+        run = DeclaringRun(self.run, self.ledger.serial(), self._checkout._replace(root=""))
+        return LastDeclared(self.ledger, self.stack).after(run, hosts, unwanted)
 
     def end(self, *, wants_all: bool = False) -> None:
         """Record the end time of the run, and which resources it saw and changed.
