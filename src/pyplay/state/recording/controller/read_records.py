@@ -25,7 +25,7 @@ from __future__ import annotations
 import hashlib
 import os
 from collections import defaultdict
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
@@ -36,8 +36,10 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
+from pyplay.ledger.documents import RENEWALS, SUPERSEDED, update
 from pyplay.ledger.drift import groups_of, watched_groups
+from pyplay.ledger.kinds.reads import READS, ReadSet
+from pyplay.ledger.kinds.tasks import TASKS
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_documents
 from pyplay.ledger.selection import Entries, Selection
@@ -47,6 +49,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
     from pyplay.language.playbook.model import Task
+    from pyplay.ledger.kinds.base import DocumentKind
     from pyplay.ledger.model import Claim, Document, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
@@ -130,26 +133,22 @@ class _SharedDocuments:
 
     def __init__(self, ledger: Ledger) -> None:
         self._ledger = ledger
-        self._documents: dict[tuple[str, str], Document] = {}  # by kind and name
+        self._names: set[tuple[str, str]] = set()  # with their kinds
+        self.unwritten: list[Document] = []  # those that the ledger does not have yet
 
-    def add(self, kind: str, body: Any) -> str:
-        """Add the document with `body`, and return its name."""
-        name = _digest(body)
-        if (kind, name) not in self._documents:
-            self._documents[kind, name] = replace(self._ledger.document(kind, name), body=body)
+    def add[T](self, kind: DocumentKind[T], value: T) -> str:
+        """Add the document with `value`, and return its name."""
+        name = _digest(kind.encode(value, self._ledger))
+        if kind.key(name) not in self._names and not kind.stored(self._ledger, name).exists:
+            self.unwritten.append(kind.new(self._ledger, name, value))
+        self._names.add(kind.key(name))
         return name
 
-    def add_merged_reads(self, stored_name: str, added_name: str) -> str:
-        """Add a copy of stored reads that also has the sources which have answered in added ones. Return its name."""
-        stored = self._ledger.document(READS, stored_name).body
-        added = self._documents[READS, added_name].body
-        reads = {Read(*fields) for fields in stored["reads"]}
-        reads.update(read for read in added["reads"] if read.source)
-        return self.add(READS, {**stored, "reads": sorted(reads)})
-
-    def unwritten(self) -> list[Document]:
-        """Return the documents that the ledger does not have yet."""
-        return [document for document in self._documents.values() if not document.version]
+    def add_merged_reads(self, stored_name: str, added: ReadSet) -> str:
+        """Add a copy of stored reads that also has the sources which have answered in `added`. Return its name."""
+        stored = READS.read(self._ledger, stored_name)
+        answered = {read for read in added.reads if read.source}
+        return self.add(READS, stored._replace(reads=stored.reads | answered))
 
 
 class Renewals:
@@ -196,11 +195,9 @@ class Renewals:
         of_this_run = {"run": self._run, "checkout": checkout, "tasks": tasks_name, "regrouped": regrouped}
 
         # Most hosts have read the same, so each distinct document is made only once.
+        read_set_of = cache(self._read_set)
+        add_reads = cache(partial(shared.add, READS))
         add_merged_reads = cache(shared.add_merged_reads)
-
-        @cache
-        def add_reads(reads: _HostReads) -> str:
-            return shared.add(READS, self._document_body(reads))
 
         transaction = Transaction()
         superseded: dict[str, list[Any]] = {}
@@ -212,10 +209,10 @@ class Renewals:
             # A claim that was not asked for may still be wanted, by a task that has moved into a role or got another
             # condition. So its record gains the sources of this run.
             for record in older_records:
-                reads_name = add_reads(self._reads_for(record["host"]))
-                records.append({**record, "reads": add_merged_reads(record["reads"], reads_name)})
+                reads = read_set_of(self._reads_for(record["host"]))
+                records.append({**record, "reads": add_merged_reads(record["reads"], reads)})
             for host, claims in claims_asked_for.items():
-                reads_name = add_reads(self._reads_for(host))
+                reads_name = add_reads(read_set_of(self._reads_for(host)))
                 records.append({**of_this_run, "host": host, "reads": reads_name, "claims": claims})
             if records != stored_records:
                 transaction.put.append(replace(document, body=records))
@@ -224,7 +221,7 @@ class Renewals:
         saved = self._ledger.document(SUPERSEDED, self._run)
         if superseded and saved.body is None:  # a run writes again after the handlers of its prune
             transaction.put.append(replace(saved, body=superseded))
-        transaction.put.extend(shared.unwritten())
+        transaction.put.extend(shared.unwritten)
         return transaction
 
     def _scopes(self) -> Iterator[tuple[str, Ledger]]:
@@ -284,20 +281,20 @@ class Renewals:
             of_controller=frozenset(read for name in hosts for read in self._controller_reads[name]),
         )
 
-    def _document_body(self, host_reads: _HostReads) -> dict[str, Any]:
-        """Return the body of a READS document. `ReadRecord` describes its two keys."""
+    def _read_set(self, host_reads: _HostReads) -> ReadSet:
+        """Return those of `host_reads` that are stored, as `portable` returns them."""
         project = self._project
         root = self._checkout.root
         reads = set(host_reads.of_controller)
-        conditions = set[tuple[str, ...]]()
+        conditions = set[tuple[str, Read]]()
         for task_reads in host_reads.of_tasks:
             reads |= task_reads.all
             for condition_digest, read in task_reads.conditions:
                 may_be_state = read.kind == read_log.STATE or read.source in (read_log.TASK, read_log.FACT)
                 if may_be_state:
-                    conditions.add((condition_digest, *portable(read, project, root)))
+                    conditions.add((condition_digest, portable(read, project, root)))
         stored_reads = {portable(read, project, root) for read in reads if _is_stored(read)}
-        return {"reads": sorted(stored_reads), "conditions": sorted(conditions)}
+        return ReadSet(frozenset(stored_reads), frozenset(conditions))
 
 
 def restricted_to(records: list[Any], claims: set[int]) -> list[Any]:
@@ -336,7 +333,7 @@ class ReadRecords:
     def __init__(self, ledger: Ledger) -> None:
         self._ledger = ledger
         self._of_scope = cache(self._load_scope)
-        self._reads = cache(self._load_reads)
+        self._reads = cache(partial(READS.read, ledger))
         self._tasks = cache(self._load_tasks)
 
     def expect(self, stack: str, scopes: Iterable[str]) -> None:
@@ -361,13 +358,8 @@ class ReadRecords:
     def _load_scope(self, stack: str, scope: str) -> dict[int, Any]:
         return _by_claim([self._ledger.document(RENEWALS, dumps([stack, scope]))])
 
-    def _load_reads(self, name: str) -> tuple[frozenset[Read], frozenset[tuple[str, Read]]]:
-        body = self._ledger.document(READS, name).body
-        conditions = frozenset((digest, Read(*read)) for digest, *read in body["conditions"])
-        return frozenset(Read(*read) for read in body["reads"]), conditions
-
     def _load_tasks(self, name: str) -> frozenset[str]:
-        return frozenset(self._ledger.document(TASKS, name).body)
+        return frozenset(TASKS.read(self._ledger, name))
 
 
 def _by_claim(documents: Iterable[Document]) -> dict[int, Any]:
