@@ -86,7 +86,7 @@ def fill(ledger, host):
     path = CommandPath("site.yml", host, host, "{}", "Build", "creates", "/srv/built")
     edit_records(ledger, "site.yml", Edit([host], lambda each: each._replace(actions=(action,), command_paths=(path,))))
     name = dumps(["site.yml", host])
-    read_records = [{"host": host, "run": "run", "claims": [1]}]
+    read_records = [{"host": host, "run": "run", "claims": [1], "checkout": [], "reads": "", "tasks": ""}]
     others = [
         Document(documents.PENDING, name_digest("site.yml") + host, {"handler": "notifier"}),
         Document(documents.RENEWALS, name, read_records),

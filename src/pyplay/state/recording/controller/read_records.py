@@ -9,13 +9,9 @@ because a prune uses a record only to find the inputs that are missing now. The 
 `set_fact`, items and includes in its own plan (see `removal.orphans.uncertain_tasks`).
 
 Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
-a claim by `Claim.order`, a number that holds no secret and survives moves. There are four kinds of document:
-
-    RENEWALS    the records of one playbook on one machine; each has a "run", "checkout", "host" and its "claims",
-                the names of its "reads" and "tasks", and the flag "regrouped"
-    READS       a set of reads, named by its digest, so that hosts and runs share it
-    TASKS       the tasks that the project had, named likewise
-    SUPERSEDED  the records whose reads one run has changed, which an undo of that run brings back
+a claim by `Claim.order`, a number that holds no secret and survives moves. A stored record is a `Renewal`, which refers
+to the `READS` and `TASKS` documents that hosts and runs share. `SUPERSEDED` keeps the renewals whose reads a run has
+changed, for an undo of that run.
 
 `Renewals` writes them during a run, and `ReadRecords` reads them for a prune.
 """
@@ -28,17 +24,18 @@ from collections import defaultdict
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs, read_log
 from pyplay.base.source.read_log import Read
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.walk import tasks_of
-from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import RENEWALS, SUPERSEDED, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.kinds.reads import READS, ReadSet
+from pyplay.ledger.kinds.renaming import stack_and_host
+from pyplay.ledger.kinds.renewals import RENEWALS, Renewal, claims_of, restricted_to
+from pyplay.ledger.kinds.superseded import SUPERSEDED
 from pyplay.ledger.kinds.tasks import TASKS
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_documents
@@ -46,9 +43,10 @@ from pyplay.ledger.selection import Entries, Selection
 from pyplay.state.recording.worker.attachments import notes_of, reads_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.language.playbook.model import Task
+    from pyplay.ledger.checkout import Checkout
     from pyplay.ledger.kinds.base import DocumentKind
     from pyplay.ledger.model import Claim, Document, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -192,7 +190,6 @@ class Renewals:
         tasks_name = shared.add(TASKS, sorted(set(map(task_digest, tasks))))
         regrouped = any(traits_of(task.resolved_action).regroups for task in tasks)
         checkout = self._checkout._replace(root="")
-        of_this_run = {"run": self._run, "checkout": checkout, "tasks": tasks_name, "regrouped": regrouped}
 
         # Most hosts have read the same, so each distinct document is made only once.
         read_set_of = cache(self._read_set)
@@ -200,46 +197,44 @@ class Renewals:
         add_merged_reads = cache(shared.add_merged_reads)
 
         transaction = Transaction()
-        superseded: dict[str, list[Any]] = {}
+        superseded: dict[str, list[Renewal]] = {}
         for scope, view in self._scopes():
-            document = view.document(RENEWALS, dumps([self._stack, scope]))
-            stored_records: list[Any] = document.body or []
-            older_records, claims_asked_for = self._take_out_asked_for(view, scope, stored_records)
-            records: list[Any] = []
+            stored = RENEWALS.stored(view, stack_and_host(self._stack, scope))
+            older, claims_asked_for = self._take_out_asked_for(view, scope, stored.value)
+            renewals: list[Renewal] = []
             # A claim that was not asked for may still be wanted, by a task that has moved into a role or got another
             # condition. So its record gains the sources of this run.
-            for record in older_records:
-                reads = read_set_of(self._reads_for(record["host"]))
-                records.append({**record, "reads": add_merged_reads(record["reads"], reads)})
+            for renewal in older:
+                reads = read_set_of(self._reads_for(renewal.host))
+                renewals.append(renewal._replace(reads=add_merged_reads(renewal.reads, reads)))
             for host, claims in claims_asked_for.items():
                 reads_name = add_reads(read_set_of(self._reads_for(host)))
-                records.append({**of_this_run, "host": host, "reads": reads_name, "claims": claims})
-            if records != stored_records:
-                transaction.put.append(replace(document, body=records))
-            if earlier_records := _with_other_reads(stored_records, records):
-                superseded[document.name] = earlier_records
-        saved = self._ledger.document(SUPERSEDED, self._run)
-        if superseded and saved.body is None:  # a run writes again after the handlers of its prune
-            transaction.put.append(replace(saved, body=superseded))
+                renewals.append(Renewal(self._run, checkout, host, claims, reads_name, tasks_name, regrouped))
+            stored.write(renewals, transaction)
+            if replaced := _with_other_reads(stored.value, renewals):
+                superseded[stored.name] = replaced
+        saved = SUPERSEDED.stored(self._ledger, self._run)
+        if not saved.exists:  # a run writes again after the handlers of its prune
+            saved.write(superseded, transaction)
         transaction.put.extend(shared.unwritten)
         return transaction
 
     def _scopes(self) -> Iterator[tuple[str, Ledger]]:
         """Yield the stack's scopes, each with a view that has its records, and its entries if this run needs them."""
         for group in in_groups(self._ledger.scopes(self._stack)):
-            records = {(RENEWALS, dumps([self._stack, scope])) for scope in group}
+            records = {RENEWALS.key(stack_and_host(self._stack, scope)) for scope in group}
             selection = Selection(self._asked_for.keys() & group, Entries.WITHOUT_MEMBERS, documents=records)
             view = prefetched(self._ledger, selection)
             for scope in group:
                 yield scope, view
 
     def _take_out_asked_for(
-        self, view: Ledger, scope: str, records: list[Any]
-    ) -> tuple[list[Any], Mapping[str, list[int]]]:
+        self, view: Ledger, scope: str, records: list[Renewal]
+    ) -> tuple[list[Renewal], Mapping[str, list[int]]]:
         """Return what remains of the older `records` of `scope`, and by host the claims that get a new one."""
         if scope not in self._asked_for:
             return records, {}
-        with_record = {order for record in records for order in record["claims"]}
+        with_record = claims_of(records)
         asked_for = defaultdict[str, list[int]](list)
         not_asked_for = self._not_asked_for[scope]
         for entry in view.entries_without_members(scope).values():
@@ -297,16 +292,10 @@ class Renewals:
         return ReadSet(frozenset(stored_reads), frozenset(conditions))
 
 
-def restricted_to(records: list[Any], claims: set[int]) -> list[Any]:
-    """Return those of the stored `records` that have one of `claims`, without their other claims."""
-    restricted = ({**record, "claims": sorted(claims.intersection(record["claims"]))} for record in records)
-    return [record for record in restricted if record["claims"]]
-
-
-def _with_other_reads(old: list[Any], new: list[Any]) -> list[Any]:
+def _with_other_reads(old: Sequence[Renewal], new: Sequence[Renewal]) -> list[Renewal]:
     """Return the `old` records of the claims whose reads differ in the `new` ones. In most runs there are none."""
-    new_reads = {order: record["reads"] for record in new for order in record["claims"]}
-    claims = {order for record in old for order in record["claims"] if new_reads.get(order) != record["reads"]}
+    new_reads = {order: renewal.reads for renewal in new for order in renewal.claims}
+    claims = {order for renewal in old for order in renewal.claims if new_reads.get(order) != renewal.reads}
     return restricted_to(old, claims)
 
 
@@ -338,35 +327,34 @@ class ReadRecords:
 
     def expect(self, stack: str, scopes: Iterable[str]) -> None:
         """Read the records of `stack` in `scopes` together, as soon as one of them is needed."""
-        self._ledger = with_documents(self._ledger, RENEWALS, (dumps([stack, scope]) for scope in scopes))
+        names = (stack_and_host(stack, scope) for scope in scopes)
+        self._ledger = with_documents(self._ledger, RENEWALS.stored_as, names)
 
     def of(self, entry: LedgerEntry, claim: Claim) -> ReadRecord | None:
         """Return the record of `claim`. There is none if it was imported, or made by a release before 0.4."""
-        stored = self._of_scope(claim.stack, entry.key.scope).get(claim.order) or self._moved.get(claim.order)
-        if stored is None:
+        renewal = self._of_scope(claim.stack, entry.key.scope).get(claim.order) or self._moved.get(claim.order)
+        if renewal is None:
             return None
-        reads, conditions = self._reads(stored["reads"])
-        checkout, tasks = Checkout(*stored["checkout"]), self._tasks(stored["tasks"])
-        regrouped = stored.get("regrouped", True)  # ledger 9 does not say
-        return ReadRecord(stored["run"], checkout, reads, conditions, tasks, regrouped)
+        reads, conditions = self._reads(renewal.reads)
+        tasks = self._tasks(renewal.tasks)
+        return ReadRecord(renewal.run, renewal.checkout, reads, conditions, tasks, renewal.regrouped)
 
     @cached_property
-    def _moved(self) -> dict[int, Any]:
+    def _moved(self) -> dict[int, Renewal]:
         """All records. Before schema 10, those of a renamed stack or host stayed under the old name."""
-        return _by_claim(self._ledger.documents(RENEWALS))
+        return _by_claim(renewal for renewals in RENEWALS.read_all(self._ledger).values() for renewal in renewals)
 
-    def _load_scope(self, stack: str, scope: str) -> dict[int, Any]:
-        return _by_claim([self._ledger.document(RENEWALS, dumps([stack, scope]))])
+    def _load_scope(self, stack: str, scope: str) -> dict[int, Renewal]:
+        return _by_claim(RENEWALS.read(self._ledger, stack_and_host(stack, scope)))
 
     def _load_tasks(self, name: str) -> frozenset[str]:
         return frozenset(TASKS.read(self._ledger, name))
 
 
-def _by_claim(documents: Iterable[Document]) -> dict[int, Any]:
-    """Return the newest record of each claim in the RENEWALS `documents`, by `Claim.order`."""
-    records = [record for document in documents for record in document.body or ()]
-    records.sort(key=lambda record: record["run"])
-    return {order: record for record in records for order in record["claims"]}
+def _by_claim(renewals: Iterable[Renewal]) -> dict[int, Renewal]:
+    """Return the newest of `renewals` for each claim, by `Claim.order`."""
+    oldest_first = sorted(renewals, key=lambda renewal: renewal.run)
+    return {order: renewal for renewal in oldest_first for order in renewal.claims}
 
 
 def _digest(value: Any) -> str:

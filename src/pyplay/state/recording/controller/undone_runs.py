@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections import defaultdict
 from functools import partial
 from itertools import takewhile
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.history.pending_work import task_key
-from pyplay.ledger.documents import RENEWALS, SUPERSEDED, update
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.renewals import RENEWALS, claims_of, restricted_to
+from pyplay.ledger.kinds.superseded import SUPERSEDED
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.runs import amend, moves_since, read_runs
-from pyplay.state.recording.controller.read_records import restricted_to
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -66,16 +66,12 @@ def record_restored(ledger: Ledger, run: RunRecord, claims: Iterable[Claim]) -> 
 
 def _restoring_records(ledger: Ledger, run: str) -> Transaction:
     """Return the writes that bring back the records which `run` has superseded."""
-    superseded = ledger.document(SUPERSEDED, run)
-    if superseded.body is None:
+    superseded = SUPERSEDED.stored(ledger, run)
+    if not superseded.exists:
         return Transaction()
-    transaction = Transaction(remove=[superseded])
-    for name, earlier in superseded.body.items():
-        current = ledger.document(RENEWALS, name)
-        others = restricted_to(current.body, _claims_of(current.body) - _claims_of(earlier))
-        transaction.put.append(replace(current, body=[*earlier, *others]))
+    transaction = Transaction(remove=[superseded.document])
+    for name, earlier in superseded.value.items():
+        current = RENEWALS.stored(ledger, name)
+        others = restricted_to(current.value, claims_of(current.value) - claims_of(earlier))
+        current.write([*earlier, *others], transaction)
     return transaction
-
-
-def _claims_of(records: list[Any]) -> set[int]:
-    return {order for record in records for order in record["claims"]}
