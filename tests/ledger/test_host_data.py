@@ -17,6 +17,7 @@ from pyplay.ledger import baselines, documents, intents, machines
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_data import KINDS, Renaming
 from pyplay.ledger.host_records import Action, CommandPath, Edit, edit_records
+from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import Document, Key, Observation, Transaction
 from pyplay.ledger.moves import Move
 from pyplay.ledger.observed_files import ObservedChanges
@@ -71,7 +72,7 @@ def fill(ledger, host):
     first = machines.updated(None, machine_identity("first", address="10.0.0.1"))
     ledger.write(Transaction(put=[Document(documents.MACHINE, host, first)]))
     seen = machine_identity("second", address="10.0.0.1")
-    ledger.write(machines.recording_transaction(ledger, {host: seen}))  # this sets the entry aside
+    ledger.write(recording_transaction(ledger, {host: seen}))  # this sets the entry aside
     created = with_claim(report("Configure", None, {}, file), binding=seen["binding"])
     Writer(ledger, "run").write([created])
     observed = ObservedChanges()

@@ -15,8 +15,10 @@ from ledger_rows import FILE, ledger_at, machine_identity, report
 
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger import machines
-from pyplay.ledger.documents import MACHINE, VOID
+from pyplay.ledger.documents import VOID
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import Document, Key, Transaction
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
@@ -105,7 +107,7 @@ class Site:
 
     def reporters(self, contact: Contact) -> set[str]:
         """Return the machines whose reports a removal would use on the machine of `contact`."""
-        known = self.ledger.document(MACHINE, contact.name).body
+        known = MACHINE.read(self.ledger, contact.name)
         return {
             state["by"]
             for scope in (contact.name, "db")
@@ -152,7 +154,7 @@ def test_the_workers_need_no_write_to_keep_an_impostor_apart(ledger: Ledger, say
     site.recorder._last_write = float("inf")  # as in a run's first half second
     for contact in (impostor, X) if is_first else (X, impostor):
         site.answer(contact)
-    assert not ledger.documents(MACHINE)
+    assert not ledger.documents(MACHINE.stored_as)
     site.act("flush")
     assert (site.reporters(X), site.reporters(impostor)) == ((set(), {"y"}) if is_first else ({"x"}, set()))
 
@@ -175,7 +177,7 @@ def test_a_machine_keeps_its_own_entries(ledger: Ledger, events: list[Contact | 
     site = Site(ledger)
     for event in (*events, "flush"):
         site.act(event)
-    [entry], known = ledger.entries(last.name).values(), ledger.document(MACHINE, last.name).body
+    [entry], known = ledger.entries(last.name).values(), MACHINE.read(ledger, last.name)
     assert all(machines.may_use(known, last.seen, entry.key, claim) for claim in entry.claims)
 
 
@@ -196,12 +198,12 @@ def test_an_older_record_is_bound_by_its_address_or_quoted_key(
     ledger: Ledger, address: str, key: str, *, proven: bool
 ) -> None:
     older = {"id": "id", "host_key": machines.digest_of("host_key", "old"), "words": {"ansible_host": "a"}}
-    ledger.write(Transaction(put=[Document(MACHINE, "web1", older)]))
+    ledger.write(Transaction(put=[Document(MACHINE.stored_as, "web1", older)]))
     Writer(ledger, "run").write([reported := report("task", None, {})])
     seen = machine_identity("id", address, key)
     for _ in ("before its first run", "after it"):
-        assert machines.may_use(ledger.document(MACHINE, "web1").body, seen, FILE, reported.claim) == proven
-        ledger.write(machines.recording_transaction(ledger, {"web1": seen}))
+        assert machines.may_use(MACHINE.read(ledger, "web1"), seen, FILE, reported.claim) == proven
+        ledger.write(recording_transaction(ledger, {"web1": seen}))
     assert list(ledger.entries("web1")) == [FILE]
 
 
@@ -209,8 +211,8 @@ def test_entries_that_an_older_version_set_aside_come_back(ledger: Ledger) -> No
     Writer(ledger, "run").write([report("task", None, {})])
     [entry] = ledger.entries("web1").values()
     void = Document(VOID, "web1 one", [("path", *ledger.codec.entry(entry))])
-    ledger.write(Transaction(remove=[entry], put=[void, Document(MACHINE, "web1", {"id": "two"})]))
-    ledger.write(machines.recording_transaction(ledger, {"web1": machine_identity("one")}))
+    ledger.write(Transaction(remove=[entry], put=[void, Document(MACHINE.stored_as, "web1", {"id": "two"})]))
+    ledger.write(recording_transaction(ledger, {"web1": machine_identity("one")}))
     assert list(ledger.entries("web1")) == [FILE]
 
 

@@ -5,6 +5,8 @@ from ledger_rows import FILE, report, with_claim
 
 from pyplay.ledger import machines
 from pyplay.ledger.documents import VOID
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.machine_records import admitted, recording_transaction
 from pyplay.ledger.machines import LOCAL, MIXED, route_anchor
 from pyplay.ledger.model import ACTION, Claim, Key
 from pyplay.ledger.writer import Writer
@@ -126,19 +128,19 @@ def test_what_stops_a_prune(seen, inventory, warnings):
 
 def test_entries_are_set_aside_for_another_machine_and_come_back_once(local):
     def meet(seen, **options):
-        local.write(machines.recording_transaction(local, {"web1": seen}, **options))
-        return machines.known_machines(local)["web1"]["id"], list(local.entries("web1")), len(local.documents(VOID))
+        local.write(recording_transaction(local, {"web1": seen}, **options))
+        return MACHINE.read_all(local)["web1"]["id"], list(local.entries("web1")), len(local.documents(VOID))
 
     meet(machine())
     Writer(local, "run").write([with_claim(report("a", None, {}), binding="b")])
-    assert machines.recording_transaction(local, {"web1": machine(), "of an older plan": {"id": "2"}}).put == []
+    assert recording_transaction(local, {"web1": machine(), "of an older plan": {"id": "2"}}).put == []
     assert meet(machine(id="")) == meet(machine(id="2"), replaces=False) == ("1", [FILE], 0)
     assert meet(machine(id="2", binding="c")) == ("2", [], 1)
     assert meet(machine(id="3", binding="d")) == ("3", [], 1)
     assert meet(machine(binding="e")) == ("1", [FILE], 0)
-    assert machines.known_machines(local)["web1"]["bindings"] == ["a", "b", "e"]
+    assert MACHINE.read_all(local)["web1"]["bindings"] == ["a", "b", "e"]
 
 
 def test_of_an_unknown_machine_only_actions_are_recorded(local):
     made = [with_claim(report("a", {}, {}, key), binding="b") for key in (FILE, Key("web1", ACTION, "shell"))]
-    assert machines.admitted(local, made) == made[1:]
+    assert admitted(local, made) == made[1:]

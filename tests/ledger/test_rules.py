@@ -13,9 +13,11 @@ from ledger_rows import FILE, machine_identity, report
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger import intents, machines
 from pyplay.ledger.claims import apply_report
-from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.documents import INTENT
 from pyplay.ledger.drift import cause_of
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import IDENTITY, Document, Key, Transaction
 from pyplay.ledger.moves import check_order, move_of, moves_of
 from pyplay.ledger.store.moved import MovedLedger
@@ -120,7 +122,7 @@ def test_an_intent_stays_open_until_it_is_observed(
 def test_the_entries_of_a_replaced_machine_wait_for_its_return(ledger: Ledger) -> None:
     Writer(ledger, "run").write([report("a", None, A)])
     for machine, expected in (("one", [FILE]), ("two", []), ("one", [FILE])):
-        ledger.write(machines.recording_transaction(ledger, {"web1": machine_identity(machine)}))
+        ledger.write(recording_transaction(ledger, {"web1": machine_identity(machine)}))
         assert list(ledger.entries("web1")) == expected
 
 
@@ -145,17 +147,17 @@ def test_surprises_about_machines(met: Any, expected: Any) -> None:
 def test_moves_are_seen_at_once_and_made_with_the_first_write(ledger: Ledger) -> None:
     new = Key("www", "path", "/srv/app.conf")
     Writer(ledger, "run").write([report("play > a", None, A), report("player", B, B, new, stack="other")])
-    ledger.write(machines.recording_transaction(ledger, {"web1": machine_identity("1")}))
+    ledger.write(recording_transaction(ledger, {"web1": machine_identity("1")}))
     names = [("host:web1", "host:web"), ("host:web", "host:www"), ("stack:site.yml", "stack:all.yml")]
     moves = [move_of(*pair) for pair in (*names, ("address:play", "address:game"), ("key:path:/etc", "key:path:/srv"))]
     view, serial = MovedLedger(ledger, moves), ledger.serial()
-    seen = view.scopes("all.yml"), view.entries("www"), view.entries("web1"), view.documents(MACHINE)
+    seen = view.scopes("all.yml"), view.entries("www"), view.entries("web1"), view.documents(MACHINE.stored_as)
     assert ledger.serial() == serial
     entry = seen[1][new]
     assert (entry.ownership, entry.attributes) == ("owned", B)
     assert [each.claimant[:3] for each in entry.claims] == [("all.yml", "www", "game > a"), ("other", "www", "player")]
     view.write(Transaction())
-    assert (ledger.scopes("all.yml"), ledger.entries("www"), {}, ledger.documents(MACHINE)) == seen
+    assert (ledger.scopes("all.yml"), ledger.entries("www"), {}, ledger.documents(MACHINE.stored_as)) == seen
     ledger.write(Transaction(put=[replace(entry, tainted=True)]))
     assert not MovedLedger(ledger, moves).make_moves()
 
@@ -181,7 +183,7 @@ def test_contradictory_moves_are_refused(written: Any) -> None:
 def test_a_move_never_merges_two_machines(ledger: Ledger, machine_id: str, *, refused: bool) -> None:
     for host, identifier in (("web1", "same"), ("web2", machine_id)):
         Writer(ledger, "run").write([report("task", None, {}, FILE._replace(scope=host))])
-        ledger.write(Transaction(put=[Document(MACHINE, host, {"id": identifier})]))
+        ledger.write(Transaction(put=[Document(MACHINE.stored_as, host, {"id": identifier})]))
     with pytest.raises(LedgerError, match="a different machine") if refused else nullcontext():
         MovedLedger(ledger, [move_of("host:web1", "host:web2")]).make_moves()
     assert ledger.scopes() == ["web1"] * refused + ["web2"]

@@ -22,7 +22,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
-from pyplay.ledger.documents import BASELINE, BASELINE_FILES, MACHINE
+from pyplay.ledger.documents import BASELINE, BASELINE_FILES
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import bindings_of
 
 if TYPE_CHECKING:
@@ -32,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Document, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
 
-KINDS = (MACHINE, BASELINE, BASELINE_FILES)
+KINDS = (MACHINE.stored_as, BASELINE, BASELINE_FILES)
 """The kinds of the documents from which a baseline is read."""
 ACCOUNT_FILES = {
     "/etc/passwd": "user:",
@@ -240,7 +241,7 @@ def header_of(ledger: Ledger, machine: str) -> Header | None:
     fields: Any = body and ledger.codec.decrypt(body)
     if not is_list(fields):
         return None
-    header, known = Header(*fields), ledger.document(MACHINE, machine).body
+    header, known = Header(*fields), MACHINE.read(ledger, machine)
     if header.open_run is not None:
         header = header._replace(open_run=OpenRun(*header.open_run))
     is_current = known and header.binding in bindings_of(known) and header.machine_id in ("", known.get("id"))

@@ -18,9 +18,10 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import INTENT, MACHINE, update
+from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.drift import drifted_attributes
-from pyplay.ledger.machines import admitted
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.machine_records import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.resources.model import Attributes, Change, Resource
@@ -84,12 +85,13 @@ def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], t
 def add(ledger: Ledger, reports: Iterable[Report], run: str) -> dict[str, Document]:
     """Write an intent for each change among `reports`. Return their machines' records by name. Raises LedgerError."""
     changing = [report for report in reports if report.resource.changes]
-    machines = {(MACHINE, report.claim.machine) for report in changing}
-    view = prefetched(ledger, Selection(documents=machines | {(INTENT, report.key.scope) for report in changing}))
+    machines = {report.claim.machine for report in changing}
+    documents = {*map(MACHINE.key, machines), *((INTENT, report.key.scope) for report in changing)}
+    view = prefetched(ledger, Selection(documents=documents))
     records: dict[str, Document] = {}
 
     def build_transaction() -> Transaction:
-        records.update({name: view.document(kind, name) for kind, name in machines})
+        records.update({name: MACHINE.stored(view, name).document for name in machines})
         return adding(view, changing, run)
 
     update(view, build_transaction)
@@ -99,7 +101,7 @@ def add(ledger: Ledger, reports: Iterable[Report], run: str) -> dict[str, Docume
 def adding(ledger: Ledger, reports: Sequence[Report], run: str) -> Transaction:
     """Return the writes that add an intent for each of `reports`, which are changes. Existing intents are kept."""
     machines = {report.claim.machine for report in reports}
-    transaction = Transaction(unchanged=[ledger.document(MACHINE, name) for name in machines], durable=True)
+    transaction = Transaction(unchanged=[MACHINE.stored(ledger, name).document for name in machines], durable=True)
     by_scope: dict[str, list[Report]] = {}
     for report in admitted(ledger, reports):
         by_scope.setdefault(report.key.scope, []).append(report)

@@ -13,8 +13,8 @@ The functions here compare two mappings:
 
 Both have the connection variables that lead to the machine, such as `ansible_host`, under the stored key "words".
 
-Each claim stores the binding of its report. `admitted` checks it before a report is written, and `may_use` before
-something recorded is sent or carried out. When a name starts to refer to another machine, its entries are set aside.
+Each claim stores the binding of its report. `belongs_to` checks it before a report is written, and `may_use` before
+something recorded is sent or carried out. `machine_records` reads and writes the records.
 
 `review` words the warnings about replaced, renamed and unproven machines. `aliases` finds the names of one machine.
 """
@@ -23,26 +23,36 @@ from __future__ import annotations
 
 from collections import defaultdict
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
-from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.source.shapes import is_list
-from pyplay.ledger.documents import HOST, INTENT, MACHINE, VOID
 from pyplay.ledger.errors import abridged
-from pyplay.ledger.host_records import HostRecord, record_name
-from pyplay.ledger.locks import now
-from pyplay.ledger.model import ACTION, Key, LedgerEntry, Transaction
-from pyplay.ledger.prefetch import with_documents
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.store.sql import Ledger
+    from pyplay.ledger.model import Claim, Key
 
-    Machine = Mapping[str, Any]  # a machine identity, or a record: the body of a `documents.MACHINE`
+type Machine = Mapping[str, Any]
+"""A machine identity, or a `MachineRecord`."""
+
+
+class MachineRecord(TypedDict, total=False):
+    """The ledger's record of a name. It is empty if there is none. An older one has no `anchors` and `bindings`.
+
+    Attributes:
+        id, host_key: Digests of what the machine has stated about itself.
+        anchors: Digests of the address that was dialled, and of the host key that SSH has seen.
+        bindings: Each binding that the machine has had.
+        words: The connection variables with which it was reached. They never include a password.
+    """
+
+    id: str
+    host_key: str
+    anchors: Sequence[str]
+    bindings: Sequence[str]
+    words: Mapping[str, Any]
+
 
 LOCAL = "local"
 """The anchor and the binding of the local connection. It is the same for all controllers that share a ledger."""
@@ -67,11 +77,6 @@ def route_anchor(address: str, way: str) -> str:
 def binding_of(anchor: str, machine_id: str) -> str:
     """Return the binding of the reports that come over `anchor` from a machine with this id."""
     return LOCAL if anchor == LOCAL else digest_of("binding", (anchor, machine_id))
-
-
-def known_machines(ledger: Ledger) -> dict[str, Any]:
-    """Return the ledger's record of each machine, by name."""
-    return {document.name: document.body for document in ledger.documents(MACHINE)}
 
 
 def is_reached(known: Machine, seen: Machine) -> bool:
@@ -142,18 +147,6 @@ def belongs_to(known: Machine | None, claim: Claim) -> bool:
     return (claim.module == _NO_HOST and not claim.binding) or claim.binding in bindings_of(known)
 
 
-def admitted(ledger: Ledger, reports: Iterable[Report]) -> list[Report]:
-    """Return those of `reports` that come from the machine which the ledger has under their name.
-
-    The report of an action is only listed, and never acted on, so its machine need not be known.
-    """
-    all_reports = list(reports)
-    known = {name: ledger.document(MACHINE, name).body for name in {report.claim.machine for report in all_reports}}
-    return [
-        each for each in all_reports if each.key.kind == ACTION or belongs_to(known[each.claim.machine], each.claim)
-    ]
-
-
 def may_use(known: Machine | None, seen: Machine, key: Key, claim: Claim) -> bool:
     """Whether what `claim` records about `key` may be sent to, or carried out on, the machine `seen`.
 
@@ -168,12 +161,13 @@ def may_use(known: Machine | None, seen: Machine, key: Key, claim: Claim) -> boo
     return is_proven(known, seen) and (binding == seen["binding"] or belongs_to(known, claim))
 
 
-def renamed(known: Machine, old: str, new: str) -> Machine:
+def renamed(known: MachineRecord, old: str, new: str) -> MachineRecord:
     """Return the record `known` after a move. If the host was dialled by its old name, the new name leads to it."""
     if old == new:
         return known
-    if "anchors" not in known and known.get("words", {}).get("ansible_host") == old:
-        return {**known, "words": {**known["words"], "ansible_host": new}}
+    variables = known.get("words", {})
+    if "anchors" not in known and variables.get("ansible_host") == old:
+        return {**known, "words": {**variables, "ansible_host": new}}
     anchors = known.get("anchors", ())
     prefix = route_anchor(old, "")  # of the anchors whose address is the old name
     new_anchors = [route_anchor(new, anchor.removeprefix(prefix)) for anchor in anchors if anchor.startswith(prefix)]
@@ -182,7 +176,7 @@ def renamed(known: Machine, old: str, new: str) -> Machine:
     return {**known, "anchors": _union(anchors, new_anchors)}
 
 
-def merged(known: Machine, other: Machine | None) -> Machine:
+def merged(known: MachineRecord, other: MachineRecord) -> MachineRecord:
     """Return the record `known`, with the bindings of `other` if that is a record of the same machine."""
     if not other or not is_proven(known, other) or "bindings" not in {*known, *other}:
         return known
@@ -193,24 +187,24 @@ def _union(first: Iterable[str], second: Iterable[str]) -> list[str]:
     return list(dict.fromkeys((*first, *second)))
 
 
-def updated(known: Machine | None, seen: Machine) -> dict[str, Any]:
+def updated(known: MachineRecord | None, seen: Machine) -> MachineRecord:
     """Return the record `known` after a machine identity of the same machine, or a new record if `known` is None.
 
     A new address with the old key, or a new key at the old address, becomes an anchor only if SSH checks host keys.
     Otherwise an impostor could change first one and then the other, by forwarding a connection to the real machine.
     """
-    record = known or {}
+    record = known or MachineRecord()
     anchors = seen["anchors"]
     earlier = record.get("anchors")
     if earlier and not seen["checked"]:  # "checked": SSH has checked the host key
         shows_no_key = len(anchors) == 1
         anchors = earlier if shows_no_key else [anchor for anchor in anchors if anchor in earlier]
-    self_reported = {name: seen[name] or record.get(name, "") for name in _SELF_REPORTED}
     # The dialled address is listed too, so that an action's delegate can be recognized by an address that it once had.
     dialled = seen["anchors"][0]
     bindings = [binding for binding in (dialled, seen["binding"]) if binding != MIXED]
     return {
-        **self_reported,
+        "id": seen["id"] or record.get("id", ""),
+        "host_key": seen["host_key"] or record.get("host_key", ""),
         "anchors": anchors,
         "bindings": _union(bindings_of(known) if known else (), bindings),
         "words": seen.get("words", {}),
@@ -227,67 +221,6 @@ def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
         variables = machine.get("words", {})
         by_address[machine.get("id"), variables.get("ansible_host", name), variables.get("ansible_port")].append(name)
     return {frozenset(names) for names in (*by_address.values(), *_names_by_machine(machines)) if len(names) > 1}
-
-
-def recording_transaction(ledger: Ledger, machines: Mapping[str, Machine], *, replaces: bool = True) -> Transaction:
-    """Return the ledger writes that record these machine identities. A machine that is not proven is left out.
-
-    If `replaces` is true and a machine was replaced, its entries are set aside. They are restored if the name refers to
-    that machine again.
-    """
-    transaction = Transaction()
-    records = with_documents(ledger, MACHINE, machines)
-    for scope, seen in machines.items():
-        if "anchors" not in seen:  # from an older plan file
-            continue
-        document = records.document(MACHINE, scope)
-        if is_proven(document.body, seen):
-            body = updated(document.body, seen)
-        elif replaces and is_other_machine(document.body, seen):
-            earlier_record = _swap_entries(ledger, scope, document.body, seen, transaction)
-            _mark_rebuilt(ledger, scope, transaction)
-            body = updated(earlier_record, seen)
-        else:
-            continue
-        if body != document.body:
-            transaction.put.append(replace(document, body=body))
-    return transaction
-
-
-def _swap_entries(
-    ledger: Ledger, scope: str, known: Machine, seen: Machine, transaction: Transaction
-) -> Machine | None:
-    """Set aside the entries of `known`. If entries were set aside for `seen`, restore them and return their record."""
-    entries = ledger.entries(scope).values()
-    transaction.remove.extend([*entries, ledger.document(INTENT, scope)])
-    if entries:
-        rows = [(item.key.kind, *ledger.codec.entry(item)) for item in entries]
-        document = ledger.document(VOID, f"{scope} {digest_of('record', sorted(known.items()))}")
-        transaction.put.append(replace(document, body={"machine": known, "entries": rows}))
-    for document in ledger.documents(VOID, f"{scope} "):
-        name, _, suffix = document.name.rpartition(" ")
-        body: Any = document.body
-        if is_list(body):
-            # An older document holds only the entries, and is named after the machine id or the host key.
-            id_name = "id" if seen["id"] else "host_key"
-            body = {"machine": {id_name: suffix or "?"}, "entries": body}
-        if name == scope and is_proven(body["machine"], seen):
-            transaction.remove.append(document)
-            for kind, stored_name, stored in body["entries"]:
-                transaction.put.append(ledger.codec.read_entry(Key(scope, kind, stored_name), stored))
-            return body["machine"]
-    return None
-
-
-def _mark_rebuilt(ledger: Ledger, scope: str, transaction: Transaction) -> None:
-    """Record which stacks must still run on the new machine. `transaction` has swapped the entries of `scope`."""
-    entries = (row for row in transaction.put if isinstance(row, LedgerEntry) and row.key.scope == scope)
-    restored = {claim.stack for entry in entries for claim in entry.claims}
-    set_aside = {claim.stack for entry in ledger.entries(scope).values() for claim in entry.claims}
-    for stack in sorted(restored | set_aside):
-        document = ledger.document(HOST, record_name(stack, scope))
-        record = HostRecord.of(document)._replace(rebuilt_since="" if stack in restored else now())
-        transaction.store(document, record.body)
 
 
 def review(

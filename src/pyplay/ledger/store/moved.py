@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.state import timed_name
 from pyplay.language.playbook.addresses import spellings, with_hidden_keys
-from pyplay.ledger.documents import MACHINE, MOVES, update
+from pyplay.ledger.documents import MOVES, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.host_data import KINDS, Renaming
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import is_proven, renamed
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
@@ -44,8 +45,8 @@ class MovedLedger(Ledger):
         self._moves_stored = False
         for old in (move.old for move in moves if move.kind == "host"):
             new = apply_moves(old, "host", moves)
-            known = stored.document(MACHINE, old).body
-            other = stored.document(MACHINE, new).body
+            known = MACHINE.read(stored, old)
+            other = MACHINE.read(stored, new)
             if known and other and not is_proven(renamed(known, old, new), other) and stored.entries(new):
                 message = (
                     f"cannot move host:{old} to host:{new}, because the ledger records {new} as a different machine"
@@ -152,7 +153,7 @@ class MovedLedger(Ledger):
         that was read, which is one less.
         """
         # The machine's record moves together with its entries, so that no other machine inherits them.
-        sources = self._sources([scope], [(MACHINE, scope)])
+        sources = self._sources([scope], [MACHINE.key(scope)])
         stored = sources.scopes[scope]
         entries = self._entries_after_moves(stored)
         transaction = self._renaming.transaction(sources.documents.values())

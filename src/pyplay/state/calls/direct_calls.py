@@ -18,7 +18,7 @@ from pyplay.base.addresses import shown_address
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
 from pyplay.language.inventory.model import LOCALHOST_NAMES
-from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.prefetch import with_documents
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
@@ -87,7 +87,7 @@ def call_hosts(
     if guard is not None and guard.undoing:
         return _call_locked_out(guard, direct_calls, on_answer)
     by_executor: dict[str, dict[str, DirectCall]] = {}
-    records = with_documents(ledger, MACHINE, direct_calls)
+    records = with_documents(ledger, MACHINE.stored_as, direct_calls)
     for name, call in direct_calls.items():
         by_executor.setdefault(_executor_for(project, records, name), {})[name] = call
     answers: dict[str, Any] = {}
@@ -153,7 +153,7 @@ def on_recorded_way(project: Project, ledger: Ledger, machines: Collection[str])
     that is not in the inventory, or that was last reached through another executor.
     """
     _ = project.loader, project.store  # they must exist before the copy is made
-    follower, records = copy.copy(project), with_documents(ledger, MACHINE, machines)
+    follower, records = copy.copy(project), with_documents(ledger, MACHINE.stored_as, machines)
     follow_recorded_way(follower, records, machines, copy_of=project)
     reached = (name for name in machines if _executor_for(project, records, name) == follower.settings.executor)
     return follower, {name: host.name for name in reached if (host := project.inventory.get_host(name))}
@@ -193,8 +193,7 @@ def _executor_for(project: Project, ledger: Ledger, name: str) -> str:
 
 
 def _recorded_variables(ledger: Ledger, name: str) -> JsonObject:
-    recorded: JsonObject = ledger.document(MACHINE, name).body or {}
-    return recorded.get("words", {})  # the stored name of the machine's connection variables
+    return MACHINE.read(ledger, name).get("words", {})
 
 
 def _call_on_one_executor(

@@ -20,7 +20,7 @@ from pyplay.base.source.shapes import JsonObject, Result, is_list
 from pyplay.base.source.text import Computed
 from pyplay.language.playbook.model import Task
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import bindings_of, is_reached, may_use
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.state.calls.examine import Terms, examine
@@ -302,7 +302,7 @@ class DirectAccess:
         if anchor_of(connection) == recorded_anchor:
             return True
         # The address has changed. That is fine if the ledger knows the old one and the new one as the same machine.
-        record = ledger.document(MACHINE, action["delegate"]).body
+        record = MACHINE.read(ledger, action["delegate"])
         if recorded_anchor not in bindings_of(record):  # they include each address at which the machine has answered
             return False
         # The old address was this machine's. The new one must lead to it too, as its anchors show.
@@ -311,7 +311,7 @@ class DirectAccess:
     async def _is_same_owner(self, key: Key, claim: Claim, ledger: Ledger) -> bool:
         """Whether the name of the machine that has reported the resource `key` still leads to that machine."""
         identity = await self._identity_of(claim.machine, claim.route)
-        return may_use(ledger.document(MACHINE, claim.machine).body, identity, key, claim)
+        return may_use(MACHINE.read(ledger, claim.machine), identity, key, claim)
 
     async def act(self, action: JsonObject, ledger: Ledger) -> str:
         """Run a task that a lifecycle rule attaches to a removal, and return its error message, or "".

@@ -24,7 +24,8 @@ from pyplay.ledger.baselines import (
     managed_fields,
     storing,
 )
-from pyplay.ledger.documents import BASELINE, MACHINE, OBSERVED, update
+from pyplay.ledger.documents import BASELINE, OBSERVED, update
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import is_proven
 from pyplay.ledger.model import CONTROLLER, Key, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
@@ -49,8 +50,10 @@ if TYPE_CHECKING:
 def headers_of(ledger: Ledger, machines: Iterable[str]) -> dict[str, Header | None]:
     """Return the header of the baseline of each of `machines` that has ever answered."""
     names = list(machines)
-    view = prefetched(ledger, Selection(documents={(kind, name) for kind in (MACHINE, BASELINE) for name in names}))
-    return {name: header_of(view, name) for name in names if view.document(MACHINE, name).body}
+    view = prefetched(
+        ledger, Selection(documents={(kind, name) for kind in (MACHINE.stored_as, BASELINE) for name in names})
+    )
+    return {name: header_of(view, name) for name in names if MACHINE.read(view, name)}
 
 
 class BaselineUpdate:
@@ -119,7 +122,7 @@ class BaselineUpdate:
         view, transaction = self._view(scans, KINDS), Transaction()
         for machine, scan in scans.items():
             header, baseline = header_of(view, machine), baseline_of(view, machine)
-            if header is None or baseline is None or not is_proven(view.document(MACHINE, machine).body, scan.identity):
+            if header is None or baseline is None or not is_proven(MACHINE.read(view, machine), scan.identity):
                 continue
             contents = scan.contents(view.codec)
             now, following = contents.manifest, None
@@ -184,7 +187,7 @@ class BaselineUpdate:
 
     def _closing(self, machines: Sequence[str], unchanged: Collection[str]) -> Transaction:
         """Return the transaction that drops the open run of the `unchanged` machines, and ends that of the others."""
-        view, transaction = self._view(machines, (MACHINE, BASELINE)), Transaction()
+        view, transaction = self._view(machines, (MACHINE.stored_as, BASELINE)), Transaction()
         for machine in machines:
             header = header_of(view, machine)
             run = header and header.open_run
@@ -215,7 +218,7 @@ class BaselineUpdate:
         return transaction
 
     def _after_run(self, view: Ledger, machine: str, baseline: Manifest, now: Contents) -> Manifest:
-        known = view.document(MACHINE, machine).body
+        known = MACHINE.read(view, machine)
         scans = [each for each in self.earlier.get(machine, ()) if is_proven(known, each.identity)]
         earlier = [each.contents(view.codec).manifest for each in scans]
         generated = ObservedFiles(view, machine).created

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.documents import MACHINE, OBSERVED, update
+from pyplay.ledger.documents import OBSERVED, update
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import bindings_of
 from pyplay.ledger.model import CONTROLLER, Transaction
 from pyplay.ledger.observed_files import ObservedFile, ObservedFiles
@@ -19,10 +20,10 @@ if TYPE_CHECKING:
 def observed_by_machine(ledger: Ledger, stack: str | None, hosts: Collection[str]) -> dict[str, list[ObservedFile]]:
     """Return the observed files of `stack`, or of all stacks, that the tasks of `hosts` have left on those hosts."""
     machines = [each.name for each in ledger.documents(OBSERVED) if each.name in hosts or each.name == CONTROLLER]
-    view = with_documents(with_documents(ledger, MACHINE, machines), OBSERVED, machines)
+    view = with_documents(with_documents(ledger, MACHINE.stored_as, machines), OBSERVED, machines)
     by_machine: dict[str, list[ObservedFile]] = {}
     for machine in machines:
-        bindings = bindings_of(view.document(MACHINE, machine).body)  # a rebuilt host has others
+        bindings = bindings_of(MACHINE.read(view, machine))  # a rebuilt host has others
         files = ObservedFiles(view, machine).files.values()
         selected = [file for file in files if stack in (None, file.stack) and file.host in hosts]
         if current := [file for file in selected if file.binding in bindings]:

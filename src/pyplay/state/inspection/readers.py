@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger import baselines, intents
-from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
 from pyplay.ledger.readings import manifest_digests
 from pyplay.ledger.resources.kinds import kind_of
@@ -38,14 +39,14 @@ def apply_readers(ledger: Ledger, requests: Mapping[str, Sequence[Request]], *, 
     """Return for each machine the reader of its `requests`, with the rows that it needs."""
     readers: dict[str, StateReader] = {}
     for machines in in_groups(requests):
-        records = with_documents(ledger, MACHINE, machines)
+        records = with_documents(ledger, MACHINE.stored_as, machines)
         digests: dict[str, set[str]] = {}
         for name in machines:
             entries = [request.entry for request in requests[name]]
             digests[name] = digests_of_directories(entries) | argument_digests(entries if probes else ())
         blobs = ledger.blobs(set[str]().union(*digests.values()))
         for name in machines:
-            record = {(MACHINE, name): records.document(MACHINE, name)}
+            record = {MACHINE.key(name): MACHINE.stored(records, name).document}
             own_blobs = {digest: blobs[digest] for digest in digests[name] if digest in blobs}
             view = prefetched(ledger, Selection(documents=record), rows=Fetched({}, {}, record), blobs=own_blobs)
             readers[name] = StateReader(view, name, Baseline.APPLY, requests[name], probes=probes)

@@ -23,9 +23,9 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.baselines import baseline_of
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.drift import NO_DIFF, changed_since_apply
-from pyplay.ledger.machines import is_proven, may_use
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.machines import MachineRecord, is_proven, may_use
 from pyplay.ledger.readings import manifest_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
@@ -58,7 +58,6 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.host_records import CommandPath
-    from pyplay.ledger.machines import Machine
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.state.calls.direct_mode import DirectAccess
@@ -142,9 +141,9 @@ class _Visit:
         self.answer = MachineState(reader.machine)
 
     @cached_property
-    def _known(self) -> Machine | None:
+    def _known(self) -> MachineRecord:
         """The ledger's record of the machine. Its name may lead to another by now, which must not be sent any data."""
-        return self._ledger.document(MACHINE, self._machine).body
+        return MACHINE.read(self._ledger, self._machine)
 
     async def read_entries(self) -> None:
         """Read the requested resources with one call per become user, and probe those that cannot be read so."""

@@ -17,7 +17,9 @@ from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.lock_names import resource_lock, scope_lock
+from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.store.trimming import trim
@@ -98,7 +100,7 @@ class ApplyRecording(Recording):
         address or the host key) and an unchanged machine id. An unproven one gets no intents; see `ledger.machines`.
         """
         self.recorder.ledger_view.planned_machines = basis.machines
-        update(self.ledger, lambda: machines.recording_transaction(self.ledger, basis.machines))
+        update(self.ledger, lambda: recording_transaction(self.ledger, basis.machines))
 
 
 @contextmanager
@@ -199,7 +201,7 @@ def _why_stale(project: Project, plan: Plan, ledger: Ledger, changes: LastChange
 
 def _replaced_machines(basis: Basis, ledger: Ledger) -> Iterator[str]:
     """Yield a message for each name that the ledger has given to another machine since the plan was made."""
-    recorded = machines.known_machines(ledger)
+    recorded = MACHINE.read_all(ledger)
     for name, planned in basis.machines.items():
         if name != CONTROLLER and name not in basis.void and machines.is_other_machine(recorded.get(name), planned):
             yield f"{name} now refers to a different machine than in the plan"

@@ -22,7 +22,7 @@ from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import recording_transaction
+from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.resources.model import Resource, text_digest
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.plan.model.steps import Call, Step, Verdict

@@ -23,9 +23,10 @@ from pyplay.base.source import inputs
 from pyplay.history.pending_work import stored_form
 from pyplay.language.playbook.addresses import Address, spellings, stable_address
 from pyplay.ledger.drift import contents_by_stack
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.locks import busy_warning, running_elsewhere
-from pyplay.ledger.machines import is_other_machine, known_machines
+from pyplay.ledger.machines import is_other_machine
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.ledger.resources.kinds import kind_of
@@ -342,7 +343,7 @@ class _LedgerPlanning:
 
         `--prune` removes nothing from the latter.
         """
-        contacted, recorded = self._machines.machines, known_machines(self._ledger)
+        contacted, recorded = self._machines.machines, MACHINE.read_all(self._ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
         return replaced, tuple(sorted(replaced | review_machines(self._project, recorded, contacted)))
 

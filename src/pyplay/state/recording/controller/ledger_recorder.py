@@ -25,6 +25,8 @@ from pyplay.language.playbook.addresses import with_hidden_keys
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.observed_files import ObservedChanges
 from pyplay.ledger.prefetch import prefetched
@@ -320,10 +322,10 @@ class LedgerRecorder(MachineTracker):
         """Write the machines and the reports. No intent is closed before its report is written."""
         if self._first_identities or self._later_identities:
             if self.earlier_machines is None:
-                self.earlier_machines = machines.known_machines(self._ledger)
-            update(self._ledger, partial(machines.recording_transaction, self._ledger, self._first_identities))
+                self.earlier_machines = MACHINE.read_all(self._ledger)
+            update(self._ledger, partial(recording_transaction, self._ledger, self._first_identities))
             for later in self._later_identities:
-                update(self._ledger, partial(machines.recording_transaction, self._ledger, later, replaces=False))
+                update(self._ledger, partial(recording_transaction, self._ledger, later, replaces=False))
             self._first_identities = {}
             self._later_identities = []
         # If the write fails, the closer is dropped with the reports. So no later flush deletes their intents.

@@ -14,9 +14,10 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import spellings
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, MACHINE, update
+from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
 from pyplay.ledger.host_data import KINDS, Renaming, owner_of
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
 from pyplay.ledger.moves import move_of
@@ -174,11 +175,11 @@ def rebind(project: Project, ledger: Ledger, hosts: Sequence[str]) -> None:
     with locks_of(project, ledger, "ledger rebind") as locks:
         locks.take(set(map(scope_lock, hosts)))
         for name in set(hosts):
-            document = ledger.document(MACHINE, name)
-            if not document.body:
+            known = MACHINE.stored(ledger, name)
+            if not known.value:
                 hint = "run `pyplay ledger list` to see the hosts"
                 raise LedgerError.of("no-entry", f"'{name}' is not in the ledger", help=hint)
-            transaction.put.append(replace(document, body={**document.body, "anchors": []}))
+            transaction.put.append(known.with_value({**known.value, "anchors": []}))
         ledger.write(transaction)
 
 
@@ -236,4 +237,4 @@ def _forget_in(
     still_open = [intent for intent in intents.read(ledger, document) if not matches(intent.entry, patterns, stack)]
     intents.store(ledger, document, still_open, transaction)
     if not entries and not still_open:
-        transaction.remove.append(ledger.document(MACHINE, scope))
+        transaction.remove.append(MACHINE.stored(ledger, scope).document)

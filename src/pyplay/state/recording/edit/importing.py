@@ -11,9 +11,9 @@ from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger import machines
 from pyplay.ledger.documents import update
 from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.writer import Writer
@@ -64,7 +64,7 @@ def _record(
     join_stack(project, ledger, basis.stack, basis.project)
     recording = Recording(project, ledger, basis.stack, "import")
     recording.begin()
-    update(ledger, lambda: machines.recording_transaction(ledger, basis.machines))
+    update(ledger, lambda: recording_transaction(ledger, basis.machines))
 
     recorded = (entry for scope in scopes for entry in ledger.entries(scope).values())
     in_stack = {entry.key for entry in recorded if matches(entry, patterns=(), stack=basis.stack)}

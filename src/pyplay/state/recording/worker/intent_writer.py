@@ -13,8 +13,9 @@ import asyncio
 from typing import TYPE_CHECKING
 
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.documents import INTENT
 from pyplay.ledger.errors import ConflictError
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.model import Document
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Fetched, Selection
@@ -67,7 +68,7 @@ class IntentWriter:
 
     def _write_without_reading(self, reports: Sequence[Report]) -> bool:
         """Write the intents of `reports` if their scopes have none, and their machines' records are as last read."""
-        assumed = {(MACHINE, report.claim.machine): self._machines[report.claim.machine] for report in reports}
+        assumed = {MACHINE.key(report.claim.machine): self._machines[report.claim.machine] for report in reports}
         assumed |= {(INTENT, report.key.scope): Document(INTENT, report.key.scope) for report in reports}
         view = prefetched(self._ledger, Selection(documents=assumed), rows=Fetched({}, {}, assumed))
         try:

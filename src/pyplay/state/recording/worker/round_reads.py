@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.prefetch import GROUP_SIZE, prefetched
 from pyplay.ledger.selection import Entries, Selection
 
@@ -38,6 +38,6 @@ class RoundReads:
             unread = [str.__str__(host) for host in (scope, *self.hosts) if host not in self._were_read]
             self._group = set(unread[: GROUP_SIZE + 1])
             self._were_read |= self._group
-            records = {(MACHINE, name) for name in self._group}
+            records = {MACHINE.key(name) for name in self._group}
             self._view = prefetched(self._ledger, Selection(self._group, self._entries, documents=records))
         return self._view if scope in self._group else self._ledger

@@ -13,13 +13,13 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import is_other_machine
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.machines import MachineRecord, is_other_machine
 from pyplay.state.calls.routes import cluster_variables, connection_variables_of, identity_key
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.claims import Report
@@ -66,10 +66,10 @@ class SeenMachines:
         identities = [*self._identities.get(machine, {}).values()]
         return identities[-1]["binding"] if identities else ""
 
-    def record_of(self, machine: str) -> Mapping[str, Any]:
+    def record_of(self, machine: str) -> MachineRecord:
         """Return the ledger's record of `machine`, which is empty if there is none."""
         with suppress(LedgerError):
-            return self._reads.view_for(machine).document(MACHINE, machine).body or {}
+            return MACHINE.read(self._reads.view_for(machine), machine)
         return {}
 
     def take_identities(self, names: Sequence[str], reports: Sequence[Report]) -> list[tuple[str, dict[str, Any]]]:

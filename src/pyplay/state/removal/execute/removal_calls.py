@@ -25,8 +25,9 @@ from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreach
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import MACHINE, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.drift import groups_of
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.observed_files import record_left_home
 from pyplay.ledger.resources.entries import BadResourceError
@@ -226,7 +227,7 @@ class RemovalCall:
             # Check mode cannot run as a user who has yet to come back.
             return [RemovalAnswer(Status.DONE)] * len(removals)
         identity = await connect.identify(route)
-        recorded_machine = self._ledger.document(MACHINE, first.machine).body
+        recorded_machine = MACHINE.read(self._ledger, first.machine)
         if not all(may_use(recorded_machine, identity, removal.key, removal.claim) for removal in removals):
             return [RemovalAnswer(Status.FAILED, _OTHER_MACHINE)] * len(removals)
         for removal in removals:

@@ -21,9 +21,10 @@ from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import INTENT, OBSERVED, new_run, update
 from pyplay.ledger.errors import StaleError
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
-from pyplay.ledger.machines import aliases, known_machines
+from pyplay.ledger.machines import aliases
 from pyplay.ledger.model import Ownership, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import prefetched
@@ -209,7 +210,7 @@ class Remover:
     @cached_property
     def machines(self) -> dict[str, Any]:
         """The ledger's record of each machine, by name."""
-        return known_machines(self.ledger)
+        return MACHINE.read_all(self.ledger)
 
     @cached_property
     def _history(self) -> HistorySteps:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import may_use
 from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.state.calls.examine import Terms, examine
@@ -63,7 +63,7 @@ def lasting_options(remover: Remover, goals: Iterable[Goal]) -> dict[Key, str]:
     if not trials:
         return {}
     ledger, reasons = remover.ledger, dict["Key", str]()
-    calls = {machine: _TrialCall(ledger.document(MACHINE, machine).body, own) for machine, own in trials.items()}
+    calls = {machine: _TrialCall(MACHINE.read(ledger, machine), own) for machine, own in trials.items()}
     for machine, answer in call_hosts(remover.project, ledger, calls).items():
         if isinstance(answer, DirectCallFailure):
             reasons |= {trial.key: "it could not be checked" for trial in trials[machine]}

@@ -1,0 +1,93 @@
+"""Record which machine each host name refers to, by the rules of `ledger.machines`.
+
+When a name starts to refer to another machine, its entries are set aside.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.documents import HOST, INTENT, VOID
+from pyplay.ledger.host_records import HostRecord, record_name
+from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.locks import now
+from pyplay.ledger.machines import Machine, MachineRecord, belongs_to, digest_of, is_other_machine, is_proven, updated
+from pyplay.ledger.model import ACTION, Key, LedgerEntry, Transaction
+from pyplay.ledger.prefetch import with_documents
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.store.sql import Ledger
+
+
+def admitted(ledger: Ledger, reports: Iterable[Report]) -> list[Report]:
+    """Return those of `reports` that come from the machine which the ledger has under their name.
+
+    The report of an action is only listed, and never acted on, so its machine need not be known.
+    """
+    all_reports = list(reports)
+    known = {name: MACHINE.read(ledger, name) for name in {report.claim.machine for report in all_reports}}
+    return [
+        each for each in all_reports if each.key.kind == ACTION or belongs_to(known[each.claim.machine], each.claim)
+    ]
+
+
+def recording_transaction(ledger: Ledger, machines: Mapping[str, Machine], *, replaces: bool = True) -> Transaction:
+    """Return the ledger writes that record these machine identities. A machine that is not proven is left out.
+
+    If `replaces` is true and a machine was replaced, its entries are set aside. They are restored if the name refers to
+    that machine again.
+    """
+    transaction = Transaction()
+    records = with_documents(ledger, MACHINE.stored_as, machines)
+    for scope, seen in machines.items():
+        if "anchors" not in seen:  # from an older plan file
+            continue
+        known = MACHINE.stored(records, scope)
+        if is_proven(known.value, seen):
+            known.write(updated(known.value, seen), transaction)
+        elif replaces and is_other_machine(known.value, seen):
+            earlier_record = _swap_entries(ledger, scope, known.value, seen, transaction)
+            _mark_rebuilt(ledger, scope, transaction)
+            known.write(updated(earlier_record, seen), transaction)
+    return transaction
+
+
+def _swap_entries(
+    ledger: Ledger, scope: str, known: MachineRecord, seen: Machine, transaction: Transaction
+) -> MachineRecord | None:
+    """Set aside the entries of `known`. If entries were set aside for `seen`, restore them and return their record."""
+    entries = ledger.entries(scope).values()
+    transaction.remove.extend([*entries, ledger.document(INTENT, scope)])
+    if entries:
+        rows = [(item.key.kind, *ledger.codec.entry(item)) for item in entries]
+        document = ledger.document(VOID, f"{scope} {digest_of('record', sorted(known.items()))}")
+        transaction.put.append(replace(document, body={"machine": known, "entries": rows}))
+    for document in ledger.documents(VOID, f"{scope} "):
+        name, _, suffix = document.name.rpartition(" ")
+        body: Any = document.body
+        if is_list(body):
+            # An older document holds only the entries, and is named after the machine id or the host key.
+            id_name = "id" if seen["id"] else "host_key"
+            body = {"machine": {id_name: suffix or "?"}, "entries": body}
+        if name == scope and is_proven(body["machine"], seen):
+            transaction.remove.append(document)
+            for kind, stored_name, stored in body["entries"]:
+                transaction.put.append(ledger.codec.read_entry(Key(scope, kind, stored_name), stored))
+            return body["machine"]
+    return None
+
+
+def _mark_rebuilt(ledger: Ledger, scope: str, transaction: Transaction) -> None:
+    """Record which stacks must still run on the new machine. `transaction` has swapped the entries of `scope`."""
+    entries = (row for row in transaction.put if isinstance(row, LedgerEntry) and row.key.scope == scope)
+    restored = {claim.stack for entry in entries for claim in entry.claims}
+    set_aside = {claim.stack for entry in ledger.entries(scope).values() for claim in entry.claims}
+    for stack in sorted(restored | set_aside):
+        document = ledger.document(HOST, record_name(stack, scope))
+        record = HostRecord.of(document)._replace(rebuilt_since="" if stack in restored else now())
+        transaction.store(document, record.body)
