@@ -15,9 +15,9 @@ from ledger_rows import FILE, ledger_at, machine_identity, report
 
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger import machines
-from pyplay.ledger.documents import VOID
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import Document, Key, Transaction
 from pyplay.ledger.moves import move_of
@@ -210,7 +210,7 @@ def test_an_older_record_is_bound_by_its_address_or_quoted_key(
 def test_entries_that_an_older_version_set_aside_come_back(ledger: Ledger) -> None:
     Writer(ledger, "run").write([report("task", None, {})])
     [entry] = ledger.entries("web1").values()
-    void = Document(VOID, "web1 one", [("path", *ledger.codec.entry(entry))])
+    void = Document(REPLACED_MACHINE.stored_as, "web1 one", [("path", *ledger.codec.entry(entry))])
     ledger.write(Transaction(remove=[entry], put=[void, Document(MACHINE.stored_as, "web1", {"id": "two"})]))
     ledger.write(recording_transaction(ledger, {"web1": machine_identity("one")}))
     assert list(ledger.entries("web1")) == [FILE]

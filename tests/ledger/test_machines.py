@@ -4,8 +4,8 @@ import pytest
 from ledger_rows import FILE, report, with_claim
 
 from pyplay.ledger import machines
-from pyplay.ledger.documents import VOID
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.machine_records import admitted, recording_transaction
 from pyplay.ledger.machines import LOCAL, MIXED, route_anchor
 from pyplay.ledger.model import ACTION, Claim, Key
@@ -129,7 +129,11 @@ def test_what_stops_a_prune(seen, inventory, warnings):
 def test_entries_are_set_aside_for_another_machine_and_come_back_once(local):
     def meet(seen, **options):
         local.write(recording_transaction(local, {"web1": seen}, **options))
-        return MACHINE.read_all(local)["web1"]["id"], list(local.entries("web1")), len(local.documents(VOID))
+        return (
+            MACHINE.read_all(local)["web1"]["id"],
+            list(local.entries("web1")),
+            len(local.documents(REPLACED_MACHINE.stored_as)),
+        )
 
     meet(machine())
     Writer(local, "run").write([with_claim(report("a", None, {}), binding="b")])

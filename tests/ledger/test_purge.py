@@ -10,7 +10,8 @@ from ledger_rows import FILE, report
 from secret_site import SITE, SecretSite
 from starts import PYPLAY
 
-from pyplay.ledger.documents import BASELINE_FILES, VOID, new_run
+from pyplay.ledger.documents import BASELINE_FILES, new_run
+from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.store.trimming import purge_runs
 from pyplay.ledger.writer import Writer
@@ -198,7 +199,9 @@ def test_the_records_of_a_replaced_machine_go(ledger):
     ledger.write(Transaction(put=[new_run("site.yml", "apply", "run")]))
     Writer(ledger, "run").write([report("task", {"mode": "1"}, {"mode": "2"}, kept={"content": LEAKED})])
     entry = ledger.entries("web1")[FILE]
-    void = Document(VOID, "web1 digest", {"machine": {}, "entries": [("path", *ledger.codec.entry(entry))]})
+    void = Document(
+        REPLACED_MACHINE.stored_as, "web1 digest", {"machine": {}, "entries": [("path", *ledger.codec.entry(entry))]}
+    )
     ledger.write(Transaction(put=[void], remove=[entry]))
     purge = Purge(ledger, (), 0, None)
     assert "The ledger forgets 1 resource of machines that were replaced." in purge.deletions()

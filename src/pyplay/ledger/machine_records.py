@@ -5,16 +5,15 @@ When a name starts to refer to another machine, its entries are set aside.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import is_list
-from pyplay.ledger.documents import HOST, INTENT, VOID
+from pyplay.ledger.documents import HOST, INTENT
 from pyplay.ledger.host_records import HostRecord, record_name
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE, ReplacedMachine
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import Machine, MachineRecord, belongs_to, digest_of, is_other_machine, is_proven, updated
-from pyplay.ledger.model import ACTION, Key, LedgerEntry, Transaction
+from pyplay.ledger.model import ACTION, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import with_documents
 
 if TYPE_CHECKING:
@@ -61,24 +60,22 @@ def _swap_entries(
     ledger: Ledger, scope: str, known: MachineRecord, seen: Machine, transaction: Transaction
 ) -> MachineRecord | None:
     """Set aside the entries of `known`. If entries were set aside for `seen`, restore them and return their record."""
-    entries = ledger.entries(scope).values()
+    entries = list(ledger.entries(scope).values())
     transaction.remove.extend([*entries, ledger.document(INTENT, scope)])
     if entries:
-        rows = [(item.key.kind, *ledger.codec.entry(item)) for item in entries]
-        document = ledger.document(VOID, f"{scope} {digest_of('record', sorted(known.items()))}")
-        transaction.put.append(replace(document, body={"machine": known, "entries": rows}))
-    for document in ledger.documents(VOID, f"{scope} "):
-        name, _, suffix = document.name.rpartition(" ")
-        body: Any = document.body
-        if is_list(body):
-            # An older document holds only the entries, and is named after the machine id or the host key.
-            id_name = "id" if seen["id"] else "host_key"
-            body = {"machine": {id_name: suffix or "?"}, "entries": body}
-        if name == scope and is_proven(body["machine"], seen):
-            transaction.remove.append(document)
-            for kind, stored_name, stored in body["entries"]:
-                transaction.put.append(ledger.codec.read_entry(Key(scope, kind, stored_name), stored))
-            return body["machine"]
+        stored = REPLACED_MACHINE.stored(ledger, f"{scope} {digest_of('record', sorted(known.items()))}")
+        transaction.put.append(stored.with_value(ReplacedMachine(known, entries)))
+    for stored in REPLACED_MACHINE.all_stored(ledger, f"{scope} "):
+        name, _, suffix = stored.name.rpartition(" ")
+        if name != scope:
+            continue
+        record = stored.value.record
+        if record is None:  # an older document is named after the machine id or the host key
+            record = MachineRecord(id=suffix or "?") if seen["id"] else MachineRecord(host_key=suffix or "?")
+        if is_proven(record, seen):
+            transaction.remove.append(stored.document)
+            transaction.put.extend(stored.value.entries)
+            return record
     return None
 
 

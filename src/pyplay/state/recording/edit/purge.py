@@ -7,12 +7,12 @@ lose its undo data, too. Only its revision, which has the new secret, can stay.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.source.shapes import is_list
-from pyplay.ledger.documents import INTENT, MOVES, REVISION, VOID
+from pyplay.ledger.documents import INTENT, MOVES, REVISION
+from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.revisions import drop_revisions
 from pyplay.ledger.runs import RunRecord, read_runs
@@ -161,17 +161,13 @@ class Purge:
         return stack in self._without_claims
 
     def _remove_replaced_machines(self, stack: str | None) -> None:
-        def is_removed(kind: str, name: str, stored: Any) -> bool:
-            claims = self._ledger.codec.read_entry(Key("", kind, name), stored).last_claims
-            return stack is None or all(claim.stack == stack for claim in claims)
+        def is_removed(entry: LedgerEntry) -> bool:
+            return stack is None or all(claim.stack == stack for claim in entry.last_claims)
 
-        for document in self._ledger.documents(VOID):
-            is_old = is_list(document.body)  # an older document holds only the entries
-            body: Any = {"entries": document.body} if is_old else document.body
-            kept = [row for row in body["entries"] if not is_removed(*row)]
-            self._of_replaced_machines += len(body["entries"]) - len(kept)
-            new_body: Any = kept if is_old else {**body, "entries": kept}
-            self.removals.store(document, new_body if kept else None)
+        for stored in REPLACED_MACHINE.all_stored(self._ledger):
+            kept = [entry for entry in stored.value.entries if not is_removed(entry)]
+            self._of_replaced_machines += len(stored.value.entries) - len(kept)
+            stored.write(stored.value._replace(entries=kept), self.removals)
 
     def _losses(self, run: RunRecord) -> list[str]:
         losses: list[str] = []
