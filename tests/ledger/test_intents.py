@@ -8,8 +8,8 @@ from ledger_rows import FILE as KEY
 from ledger_rows import report, with_claim
 
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT
 from pyplay.ledger.intents import _differs, _matches_intent
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.writer import Writer
@@ -46,19 +46,19 @@ def test_only_a_known_attribute_shows_a_change(before, after, expected):
 
 
 def open_intents(ledger):
-    return [each.entry.claims[0].address for each in intents.read(ledger, ledger.document(INTENT, "web1"))]
+    return [each.entry.claims[0].address for each in INTENT.read(ledger, "web1")]
 
 
 def test_a_long_loop_keeps_its_intents_in_order_and_leaves_nothing_behind(local):
     keys = [KEY._replace(identity=f"/{number}") for number in range(35)]
     for key in keys:
         intents.add(local, [report(key.identity, None, FILE, key), report("no change", FILE, FILE)], "run")
-    document = local.document(INTENT, "web1")
+    document = local.document(INTENT.stored_as, "web1")
     assert (open_intents(local), len(document.body)) == ([key.identity for key in keys], 3)
     intents.resolve(local, "web1", dict.fromkeys(keys), ["another run"])
     assert len(open_intents(local)) == len(keys)
     intents.resolve(local, "web1", dict.fromkeys(keys), ["run"])
-    assert (local.documents(INTENT), local.blob(document.body[0]["earlier"])) == ([], None)
+    assert (local.documents(INTENT.stored_as), local.blob(document.body[0]["earlier"])) == ([], None)
 
 
 NEW = FILE | {"content": "2"}

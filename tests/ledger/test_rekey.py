@@ -14,8 +14,9 @@ from secret_site import SecretSite
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, SECRETS, update
+from pyplay.ledger.documents import SECRETS, update
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.old_secrets import OldSecrets, adding_secrets
@@ -52,7 +53,7 @@ def fill(ledger):
 
 def contents(ledger):
     entries = ledger.entries("web1")
-    open_intents = intents.read(ledger, ledger.document(INTENT, "web1"))
+    open_intents = INTENT.read(ledger, "web1")
     found = list(OldSecrets(ledger).found_in("this is an old secret"))
     digest = ledger.codec.item_digest("item")
     return entries, ledger.changes("run"), open_intents, ledger.content(entries[FILE].kept), found, digest

@@ -13,9 +13,9 @@ from ledger_rows import FILE, machine_identity, report
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger import intents, machines
 from pyplay.ledger.claims import apply_report
-from pyplay.ledger.documents import INTENT
 from pyplay.ledger.drift import cause_of
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.intent import INTENT, replace_intents
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import IDENTITY, Document, Key, Transaction
@@ -105,18 +105,18 @@ def test_an_intent_stays_open_until_it_is_observed(
     ledger: Ledger, before: Any, found: Any, *, confirmed: bool, expected: str | None
 ) -> None:
     planned, transaction = report("a", before, B, kept={"content": "old"}), Transaction()
-    intents.store(
-        ledger, ledger.document(INTENT, "web1"), [intents.intent_of(ledger, planned, "run", transaction)], transaction
+    replace_intents(
+        ledger, INTENT.stored(ledger, "web1"), [intents.intent_of(ledger, planned, "run", transaction)], transaction
     )
     ledger.write(transaction)
     assert not ledger.entries("web1")
     Writer(ledger, "run").write([planned] * confirmed)
     intents.resolve(ledger, "web1", {}, ["run"])
-    assert ledger.documents(INTENT), "what was not observed stays open"
+    assert ledger.documents(INTENT.stored_as), "what was not observed stays open"
     intents.resolve(ledger, "web1", {FILE: found}, ["run"])
     entries = [(each.ownership, each.original, ledger.content(each.kept)) for each in ledger.entries("web1").values()]
     assert entries == ([(expected, before, b'{"content":"old"}')] if expected else [])
-    assert (ledger.documents(INTENT), len(ledger.changes("run"))) == ([], len(entries))
+    assert (ledger.documents(INTENT.stored_as), len(ledger.changes("run"))) == ([], len(entries))
 
 
 def test_the_entries_of_a_replaced_machine_wait_for_its_return(ledger: Ledger) -> None:

@@ -16,8 +16,8 @@ import pytest
 from ledger_rows import FILE, ledger_at, report
 
 from pyplay.base.source.shapes import is_scope_name
-from pyplay.ledger.documents import INTENT
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.lock_names import resource_lock, scope_lock
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import (
@@ -131,10 +131,10 @@ def test_a_write_fails_if_a_document_that_it_relies_on_has_changed(ledger: Ledge
 
 
 def test_intents_that_were_deleted_and_written_again_are_not_overwritten(ledger: Ledger) -> None:
-    ledger.write(Transaction(put=[Document(INTENT, "lb", ["first"])]))
-    first = ledger.document(INTENT, "lb")
+    ledger.write(Transaction(put=[Document(INTENT.stored_as, "lb", ["first"])]))
+    first = ledger.document(INTENT.stored_as, "lb")
     ledger.write(Transaction(remove=[first]))
-    ledger.write(Transaction(put=[Document(INTENT, "lb", ["second"])]))
+    ledger.write(Transaction(put=[Document(INTENT.stored_as, "lb", ["second"])]))
     with pytest.raises(ConflictError):
         ledger.write(Transaction(put=[replace(first, body=["first", "third"])]))
 

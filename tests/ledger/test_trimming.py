@@ -10,8 +10,9 @@ from ledger_rows import FILE, ledger_at, report
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, MOVES, RUN, new_run
+from pyplay.ledger.documents import MOVES, RUN, new_run
 from pyplay.ledger.drift import text_blob
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.model import Document, Holder, Transaction
 from pyplay.ledger.resources.kept import with_texts
 from pyplay.ledger.resources.model import text_digest
@@ -84,7 +85,7 @@ def test_intents_and_the_data_of_another_key_stay(ledger, key, has_intents):
         record(ledger, [1, 2, 3])
         trim(ledger, STACK, 1)
         assert saved(other, other.entries("web2")[theirs]) == text(-1)
-        announced = intents.read(other, other.document(INTENT, "web1"))
+        announced = INTENT.read(other, "web1")
         assert [saved(other, each) for each in announced] == [text(version - 1) for version in versions]
         assert all(other.arguments(each.entry.claims[0].arguments) for each in announced)
     assert bool(ledger.blob(blob_of(ledger, 1))) == bool(key and has_intents)

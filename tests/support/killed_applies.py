@@ -26,7 +26,7 @@ from ledger_rows import KEY, ledger_at
 
 from pyplay.cli.edge import run_command
 from pyplay.executor.worker_setup import HOST_ACCESS_MODULES
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.intent import INTENT
 
 VICTIMS = ("controller", "worker", "runner", "all")
 NAMES = [f"{kind}{number}" for number in range(5) for kind in ("directory", "new", "old")]
@@ -117,7 +117,7 @@ def check(host: Path) -> str:
         wait_for_all()
         entries = {key.identity: entry for key, entry in ledger.entries("localhost").items()}
         assert entries.keys() == done, f"lost or invented: {entries.keys() ^ done}"
-        assert not ledger.documents(INTENT)
+        assert not ledger.documents(INTENT.stored_as)
         for path, entry in entries.items():
             if Path(path).name.startswith("old"):
                 assert (entry.ownership, entry.original["content"]) == ("adopted", hashlib.sha1(b"before").hexdigest())

@@ -14,12 +14,13 @@ from enum import Enum, auto
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger import documents as kinds
-from pyplay.ledger import intents
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_records import HostRecord
+from pyplay.ledger.kinds.base import Stored
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.machines import merged, renamed
 from pyplay.ledger.model import Document, Key, Transaction
-from pyplay.ledger.moves import Move, apply_moves, move_change, move_entry
+from pyplay.ledger.moves import Move, apply_moves, move_entry
 from pyplay.ledger.observed_files import ObservedFiles
 
 if TYPE_CHECKING:
@@ -172,9 +173,7 @@ def _replaced_machine(renaming: Renaming, document: Document) -> Any:
 
 
 def _intents(renaming: Renaming, document: Document) -> Any:
-    announced = intents.read(renaming.ledger, document)
-    moved = [move_change(intent, renaming.moves) for intent in announced]
-    return document.body if moved == announced else [renaming.ledger.codec.change(intent) for intent in moved]
+    return INTENT.renamed(Stored(INTENT, renaming.ledger, document), renaming).body
 
 
 def _observed_files(renaming: Renaming, document: Document) -> Any:

@@ -4,8 +4,7 @@ They stay if a call gets no answer or the apply crashes. Later, pyplay reads the
 the changes that did happen, and drops the rest.
 
 An intent is stored as a `ChangeRecord`, whose entry is what the change would lead to. That entry's one claim names the
-task. All intents of a scope are in one document. A long loop would rewrite it for each item, so a full document is
-moved to a blob, called a page. The next intent has the digest of that page as `earlier`.
+task. All intents of a scope are in one document.
 """
 
 from __future__ import annotations
@@ -14,12 +13,11 @@ import hashlib
 import json
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report, own_attributes
-from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import INTENT, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.kinds.intent import INTENT, append_intents, replace_intents
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machine_records import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
@@ -35,8 +33,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 
-_PAGE_SIZE = 16
-_EARLIER = "earlier"
 _EMPTY_DIGEST = hashlib.sha1(usedforsecurity=False).hexdigest()
 
 
@@ -57,36 +53,11 @@ def intent_of(ledger: Ledger, report: Report, run: str, transaction: Transaction
     return ChangeRecord(change=resource.change, entry=entry, before=own_attributes(resource.before), kept=kept)
 
 
-def read(ledger: Ledger, document: Document) -> list[ChangeRecord]:
-    """Return the intents of a document."""
-    newest_first = [document.body or [], *earlier_pages(ledger, document).values()]
-    return [ledger.codec.read_change(body) for page in reversed(newest_first) for body in page]
-
-
-def earlier_pages(ledger: Ledger, document: Document) -> dict[str, list[Any]]:
-    """Return the pages that were moved out of `document`, newest first, by the digest of their blobs."""
-    pages: dict[str, list[Any]] = {}
-    page: list[Any] = document.body or []
-    while page and (digest := page[0].get(_EARLIER)):
-        page = json.loads(ledger.content(digest) or "[]")
-        pages[digest] = page
-    return pages
-
-
-def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], transaction: Transaction) -> None:
-    """Add a write to `transaction` that replaces the document's contents with `intents`."""
-    transaction.removed_blobs += earlier_pages(ledger, document)
-    if body := [ledger.codec.change(intent) for intent in intents]:
-        transaction.put.append(replace(document, body=body))
-    elif document.version:
-        transaction.remove.append(document)
-
-
 def add(ledger: Ledger, reports: Iterable[Report], run: str) -> dict[str, Document]:
     """Write an intent for each change among `reports`. Return their machines' records by name. Raises LedgerError."""
     changing = [report for report in reports if report.resource.changes]
     machines = {report.claim.machine for report in changing}
-    documents = {*map(MACHINE.key, machines), *((INTENT, report.key.scope) for report in changing)}
+    documents = {*map(MACHINE.key, machines), *(INTENT.key(report.key.scope) for report in changing)}
     view = prefetched(ledger, Selection(documents=documents))
     records: dict[str, Document] = {}
 
@@ -106,15 +77,7 @@ def adding(ledger: Ledger, reports: Sequence[Report], run: str) -> Transaction:
     for report in admitted(ledger, reports):
         by_scope.setdefault(report.key.scope, []).append(report)
     for scope, own in by_scope.items():
-        document = ledger.document(INTENT, scope)
-        new = [ledger.codec.change(intent_of(ledger, report, run, transaction)) for report in own]
-        older: list[Any] = document.body or []
-        if len(older) >= _PAGE_SIZE:
-            digest, page = ledger.codec.content(dumps(older).encode())
-            transaction.blobs[digest] = page
-            new[0][_EARLIER] = digest
-            older = []
-        transaction.put.append(replace(document, body=[*older, *new]))
+        append_intents(ledger, scope, [intent_of(ledger, report, run, transaction) for report in own], transaction)
     return transaction
 
 
@@ -123,7 +86,7 @@ def notifying_claims(
 ) -> Iterable[Claim]:
     """Return the claims of the open intents whose tasks notify handlers, and whose resources have changed since."""
     claims: dict[tuple[str, ...], Claim] = {}  # one for all items of a task that notify the same handlers
-    for intent in read(ledger, ledger.document(INTENT, scope)):
+    for intent in INTENT.read(ledger, scope):
         entry = intent.entry
         claim = entry.claims[0]
         if entry.run not in runs or not claim.notify:
@@ -145,9 +108,9 @@ def resolve(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None
 
 
 def _resolve_run(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], run: str) -> Transaction:
-    document = ledger.document(INTENT, scope)
+    stored = INTENT.stored(ledger, scope)
     entries = ledger.entries(scope)
-    intents = read(ledger, document)
+    intents = stored.value
     run_intents = [record for record in intents if record.entry.run == run and record.entry.key in observed]
     reports = list(_completed_changes(ledger, run_intents, entries, observed))
     transaction = Writer(ledger, run).transaction_for(reports)
@@ -155,7 +118,7 @@ def _resolve_run(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes |
     # The intent of a background job stays until its change is seen, since the job may still be running.
     closed = {id(record) for record in run_intents if record.entry.key in done or not record.entry.pending}
     still_open = [record for record in intents if id(record) not in closed]
-    store(ledger, document, still_open, transaction)
+    replace_intents(ledger, stored, still_open, transaction)
     return transaction
 
 

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.documents import HOST, INTENT
+from pyplay.ledger.documents import HOST
 from pyplay.ledger.host_records import HostRecord, record_name
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE, ReplacedMachine
 from pyplay.ledger.locks import now
@@ -61,7 +62,7 @@ def _swap_entries(
 ) -> MachineRecord | None:
     """Set aside the entries of `known`. If entries were set aside for `seen`, restore them and return their record."""
     entries = list(ledger.entries(scope).values())
-    transaction.remove.extend([*entries, ledger.document(INTENT, scope)])
+    transaction.remove.extend([*entries, INTENT.stored(ledger, scope).document])
     if entries:
         stored = REPLACED_MACHINE.stored(ledger, f"{scope} {digest_of('record', sorted(known.items()))}")
         transaction.put.append(stored.with_value(ReplacedMachine(known, entries)))

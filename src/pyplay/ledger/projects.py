@@ -10,8 +10,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger.documents import INTENT, PROJECTS, update
+from pyplay.ledger.documents import PROJECTS, update
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.intent import all_intents
 from pyplay.ledger.model import Transaction
 
 if TYPE_CHECKING:
@@ -39,9 +40,7 @@ def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
 def _if_in_use(ledger: Ledger, stack: str, projects: Sequence[str]) -> Sequence[str]:
     if not projects or has_resources(ledger, stack):
         return projects
-    from pyplay.ledger.intents import read  # noqa: PLC0415
-
-    planned = (intent.entry for document in ledger.documents(INTENT) for intent in read(ledger, document))
+    planned = (intent.entry for intent in all_intents(ledger))
     return projects if any(entry.claims[0].stack == stack for entry in planned) else ()
 
 

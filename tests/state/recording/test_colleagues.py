@@ -12,7 +12,7 @@ from pretended_hosts import pretend_hosts
 from starts import PYPLAY
 from waiting import shell_wait, wait_until
 
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.intent import INTENT
 
 pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
 APPLY = ("apply", "site.yml", "--auto-approve")
@@ -84,7 +84,7 @@ def test_a_plan_leaves_the_intents_of_a_running_apply_on_a_shared_delegate(pypla
     write_site(pyplay, {"copy": copy})
     with applying_to_web1(pyplay) as first, closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
         assert pyplay("plan", "site.yml", "--limit=web2,localhost").code == 0
-        assert [document.name for document in ledger.documents(INTENT)] == ["localhost"]
+        assert [document.name for document in ledger.documents(INTENT.stored_as)] == ["localhost"]
     assert first.returncode == 0
 
 

@@ -14,7 +14,7 @@ from ledger_rows import KEY, ledger_at, report
 from waiting import shell_wait, wait_until
 
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.intent import INTENT, all_intents
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Key
 from pyplay.state.recording.controller.ledger_recorder import LedgerRecorder
@@ -30,7 +30,7 @@ def directory(path, **keywords):
 
 def open_intents(pyplay):
     with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
-        stored = (intent for document in ledger.documents(INTENT) for intent in intents.read(ledger, document))
+        stored = (intent for intent in all_intents(ledger))
         return {os.path.basename(intent.entry.key.identity) for intent in stored}  # noqa: PTH119
 
 
@@ -177,7 +177,7 @@ def test_a_recovered_user_must_be_the_one_that_the_task_describes(tmp_path, foun
     with closing(ledger_at(tmp_path / "ledger.db")) as ledger:
         intents.add(ledger, [report("user", None, {"uid": 900}, key)], "run")
         intents.resolve(ledger, "web1", {key: found}, ["run"])
-        assert (key in ledger.entries("web1"), ledger.documents(INTENT)) == (owned, [])
+        assert (key in ledger.entries("web1"), ledger.documents(INTENT.stored_as)) == (owned, [])
 
 
 def test_the_intents_of_a_long_loop_are_kept_in_order_and_not_rewritten(tmp_path):
@@ -185,13 +185,13 @@ def test_the_intents_of_a_long_loop_are_kept_in_order_and_not_rewritten(tmp_path
     with closing(ledger_at(tmp_path / "ledger.db")) as ledger:
         for key in keys:
             intents.add(ledger, [report("user", None, {}, key)], "run")
-        document = ledger.document(INTENT, "web1")
-        assert [intent.entry.key for intent in intents.read(ledger, document)] == keys
+        document = ledger.document(INTENT.stored_as, "web1")
+        assert [intent.entry.key for intent in INTENT.read(ledger, "web1")] == keys
         assert len(document.body) < 20
         page = document.body[0]["earlier"]
         assert ledger.blob(page)
         intents.resolve(ledger, "web1", dict.fromkeys(keys), ["run"])
-        assert (ledger.documents(INTENT), ledger.blob(page)) == ([], None)
+        assert (ledger.documents(INTENT.stored_as), ledger.blob(page)) == ([], None)
 
 
 @pytest.mark.parametrize(("state", "kept"), [("may still be running", ["old"]), ("still running", ["new", "old"])])
@@ -202,4 +202,4 @@ def test_an_interrupt_that_a_host_does_not_answer_claims_nothing_new(tmp_path, s
         recorder = LedgerRecorder(None, ledger, "run", print, locks)
         recorder.interrupted([StoppedTask("web1", 1, state)])
         recorder.flush()
-        assert [each.entry.key.identity for each in intents.read(ledger, ledger.document(INTENT, "web1"))] == kept
+        assert [each.entry.key.identity for each in INTENT.read(ledger, "web1")] == kept

@@ -14,8 +14,8 @@ from pyplay.base.dataclass import replace
 from pyplay.base.reencryption import Reencryption
 from pyplay.base.user import who_am_i
 from pyplay.ledger.codec import RowCodec, is_arguments, split_content
-from pyplay.ledger.documents import INTENT, REKEYED, SECRETS
-from pyplay.ledger.intents import earlier_pages
+from pyplay.ledger.documents import REKEYED, SECRETS
+from pyplay.ledger.kinds.intent import INTENT, page_digests
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.old_secrets import fingerprints_in
@@ -58,7 +58,7 @@ class _Conversion:
         self._new_codec = RowCodec(new_key)
         self._reencryption = Reencryption(ledger.codec.key.cipher_key, new_key.cipher_key)
         self._old_codec = ledger.codec
-        self._pages = {name for document in ledger.documents(INTENT) for name in earlier_pages(ledger, document)}
+        self._pages = {name for stored in INTENT.all_stored(ledger) for name in page_digests(ledger, stored)}
         self.unreadable = 0
 
     def update_of(self, table: str, row: Row) -> Statement | None:

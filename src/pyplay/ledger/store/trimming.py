@@ -21,8 +21,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import is_arguments
-from pyplay.ledger.documents import INTENT, MOVES
+from pyplay.ledger.documents import MOVES
 from pyplay.ledger.drift import text_blob
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.locks import locks_of_others
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import Move, apply_moves
@@ -159,7 +160,7 @@ class _BlobSearch:
         in_use: set[str] = set()  # the blobs that are found to be in use, and whose own references are still to follow
         if self.unreadable_blobs:
             # Their references are unknown. If one is a page of intents (see `intents`), it may refer to any blob.
-            if self._ledger.documents(INTENT):
+            if INTENT.names(self._ledger):
                 return []
             # Otherwise they can refer only to one another and to arguments.
             in_use = self.unreadable_blobs | self._argument_blobs

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.ledger import baselines, intents
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger import baselines
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
 from pyplay.ledger.readings import manifest_digests
@@ -57,7 +57,7 @@ def intent_reader(ledger: Ledger, machine: str, scopes: Iterable[str]) -> StateR
     """Return the reader of the open intents in `scopes` whose calls ran on `machine`."""
     requests: list[Request] = []
     for scope in scopes:
-        entries = [intent.entry for intent in intents.read(ledger, ledger.document(INTENT, scope))]
+        entries = [intent.entry for intent in INTENT.read(ledger, scope)]
         # If root has an intent for a resource, no other user is asked about it: that user could forge the answer.
         keys_of_root = {entry.key for entry in entries if not entry.claims[0].limited_user}
         for entry in entries:

@@ -13,8 +13,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.intent import all_intents
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import busy_warning, running_elsewhere
 from pyplay.ledger.model import CONTROLLER
@@ -189,7 +188,7 @@ def settle_applies(project: Project, ledger: Ledger, stack: str, *, waits: bool)
 def unsettled(project: Project, ledger: Ledger, stack: str) -> list[LedgerEntry]:
     """Return the resources on the selected hosts that an apply of `stack` may or may not have changed."""
     hosts = _limited_hosts(project)
-    entries = (intent.entry for document in ledger.documents(INTENT) for intent in intents.read(ledger, document))
+    entries = (intent.entry for intent in all_intents(ledger))
     # The entry of an intent has one claim, which names the playbook (`stack`) and host of the task.
     of_stack = (entry for entry in entries if entry.claims[0].stack == stack)
     return [entry for entry in of_stack if hosts is None or entry.claims[0].host in hosts]

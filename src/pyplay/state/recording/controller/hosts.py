@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.machines import review
 from pyplay.ledger.model import CONTROLLER
 from pyplay.state.recording.controller.opening import stack_of
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 def resolve_intents(project: Project, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
     """Resolve the intents that an interrupted apply left open on `hosts` (default: the hosts of the plays)."""
-    if ledger.documents(INTENT):
+    if INTENT.names(ledger):
         from pyplay.state.recording.controller.recovery import recover  # noqa: PLC0415  # only after a crash
 
         # A run of the whole playbook also resolves the playbook's intents on hosts that are no longer in its plays.

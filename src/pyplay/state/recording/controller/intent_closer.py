@@ -15,8 +15,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger.documents import INTENT, update
-from pyplay.ledger.intents import read, store
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.intent import INTENT, replace_intents
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Selection
@@ -52,7 +52,7 @@ class IntentCloser:
     @property
     def documents(self) -> set[tuple[str, str]]:
         """The kind and name of each document that `add_closing` reads."""
-        return {(INTENT, scope) for scope in self.scopes}
+        return {INTENT.key(scope) for scope in self.scopes}
 
     def close(self) -> None:
         """Write the intents' new state. Raises LedgerError."""
@@ -62,17 +62,16 @@ class IntentCloser:
     def add_closing(self, ledger: Ledger, transaction: Transaction) -> Transaction:
         """Add to `transaction` the writes that leave only the intents that are still open, and return it."""
         for scope in self.scopes:
-            document = ledger.document(INTENT, scope)
-            stored = read(ledger, document)
-            still_open = list(self._still_open(stored))
-            if still_open != stored:
-                store(ledger, document, still_open, transaction)
+            stored = INTENT.stored(ledger, scope)
+            still_open = list(self._still_open(stored.value))
+            if still_open != stored.value:
+                replace_intents(ledger, stored, still_open, transaction)
         return transaction
 
     def left_to_jobs(self, scopes: Sequence[str]) -> Iterator[tuple[Key, Claim]]:
         """Yield each resource in `scopes` that an ended item has left to an async job, with that item's claim."""
         for scope in scopes:
-            for intent in read(self._ledger, self._ledger.document(INTENT, scope)):
+            for intent in INTENT.read(self._ledger, scope):
                 step = self._step_of(intent)
                 if step and step.ending.detached and not step.ending.cut_off:
                     yield intent.entry.key, intent.entry.claims[0]

@@ -23,8 +23,9 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.read_log import LOG, ReadLog
 from pyplay.language.playbook.addresses import with_hidden_keys
 from pyplay.ledger import machines
-from pyplay.ledger.documents import INTENT, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import ACTION
@@ -236,7 +237,7 @@ class LedgerRecorder(MachineTracker):
                 self._intents.disconnected.add(task.host)
             if task.begun is not None:  # how many of its items may have reached the host
                 self._note_unstarted(task.host, task.task_id, task.begun)
-        self._intents.scopes.update(document.name for document in self._ledger.documents(INTENT))
+        self._intents.scopes.update(INTENT.names(self._ledger))
 
     def _note_ended(self, result: TaskResult, notes: LedgerNotes) -> None:
         """Note how the items of a task with intents have ended."""

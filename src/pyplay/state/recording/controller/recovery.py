@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.history.pending_work import notification_work
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import locks_of_others
 from pyplay.state.calls.direct_calls import call_hosts
@@ -69,14 +69,14 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
 
 def _interrupted_runs(ledger: Ledger, hosts: set[str], stack: str | None) -> Mapping[str, Mapping[str, set[str]]]:
     """Return the names of the runs that have left intents, by the machine that made the call, and then by scope."""
-    documents = ledger.documents(INTENT)
+    documents = INTENT.all_stored(ledger)
     busy_locks = locks_of_others(ledger)
     runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
-    for document in documents:
-        scope = document.name
+    for stored in documents:
+        scope = stored.name
         if scope_lock(scope) in busy_locks:
             continue
-        for intent in intents.read(ledger, document):
+        for intent in stored.value:
             claim = intent.entry.claims[0]  # describes the task that announced the change
             if scope_lock(claim.host) in busy_locks:  # an apply does not lock all of a delegate
                 continue

@@ -13,8 +13,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT
+from pyplay.ledger.kinds.intent import all_intents
 from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.revisions import has_revision
 from pyplay.state.recording.controller.net_changes import NetChanges
@@ -135,9 +134,8 @@ class Subject:
         started = {record.entry.last_claims[0].host for record in changes.records}
         for run in self.taken_runs:
             hosts.update(started.intersection(set[str]().union(*unfinished_of(self._ledger, run).values())))
-        for document in self._ledger.documents(INTENT):
-            entries = (intent.entry for intent in intents.read(self._ledger, document))
-            hosts.update(each.claims[0].host for each in entries if each.run in self.taken)
+        entries = (intent.entry for intent in all_intents(self._ledger))
+        hosts.update(each.claims[0].host for each in entries if each.run in self.taken)
         return (hosts | self.unrecorded_hosts) & self.hosts
 
     def members(self, target: RunRecord) -> set[str]:

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import spellings
-from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
 from pyplay.ledger.host_data import KINDS, Renaming, owner_of
+from pyplay.ledger.kinds.intent import INTENT, all_intents, replace_intents
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
@@ -83,7 +83,7 @@ def matching_intents(ledger: Ledger, patterns: Sequence[str], stack: str | None 
 
     An intent is open while the outcome of its change is unknown.
     """
-    planned = (intent.entry for document in ledger.documents(INTENT) for intent in intents.read(ledger, document))
+    planned = (intent.entry for intent in all_intents(ledger))
     return [entry for entry in planned if matches(entry, patterns, stack)]
 
 
@@ -226,7 +226,7 @@ def _forget_in(
 ) -> None:
     """Add to `transaction` what `forget` does in one scope. If nothing is left there, its machine is forgotten too."""
     entries = ledger.entries(scope)
-    document = ledger.document(INTENT, scope)
+    stored = INTENT.stored(ledger, scope)
     selected = [entry for entry in entries.values() if matches(entry, patterns, stack)]
     for entry in selected:
         of_other_stacks = tuple(claim for claim in entry.claims if claim.stack != stack)
@@ -234,7 +234,7 @@ def _forget_in(
             transaction.put.append(replace(entry, claims=of_other_stacks))
         else:
             transaction.remove.append(entries.pop(entry.key))
-    still_open = [intent for intent in intents.read(ledger, document) if not matches(intent.entry, patterns, stack)]
-    intents.store(ledger, document, still_open, transaction)
+    still_open = [intent for intent in stored.value if not matches(intent.entry, patterns, stack)]
+    replace_intents(ledger, stored, still_open, transaction)
     if not entries and not still_open:
         transaction.remove.append(MACHINE.stored(ledger, scope).document)

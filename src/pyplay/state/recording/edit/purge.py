@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.ledger.documents import INTENT, MOVES, REVISION
+from pyplay.ledger.documents import MOVES, REVISION
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.revisions import drop_revisions
@@ -207,7 +208,7 @@ class Purge:
         forgotten = {entry.key for entry in self._forgotten}
         if keys := sorted(str(entry.shown) for entry in self._left if entry.key not in forgotten):
             yield f"Kept: the records of {join_names(keys)}, which a prune or destroy left on the host."
-        if scopes := [document.name for document in self._ledger.documents(INTENT)]:
+        if scopes := INTENT.names(self._ledger):
             yield f"Kept: the changes of an interrupted apply on {join_names(scopes)}. Apply again, and then purge."
         if playsets := sorted({name.split()[1] for name in self._stored if name.startswith("playset ")}):
             yield f"Kept: the snapshots that these playsets use or can roll back to: {join_names(playsets)}."

@@ -13,10 +13,9 @@ import asyncio
 from typing import TYPE_CHECKING
 
 from pyplay.ledger import intents
-from pyplay.ledger.documents import INTENT
 from pyplay.ledger.errors import ConflictError
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
-from pyplay.ledger.model import Document
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Fetched, Selection
 
@@ -24,6 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -68,12 +68,13 @@ class IntentWriter:
 
     def _write_without_reading(self, reports: Sequence[Report]) -> bool:
         """Write the intents of `reports` if their scopes have none, and their machines' records are as last read."""
+        scopes = {report.key.scope for report in reports}
         assumed = {MACHINE.key(report.claim.machine): self._machines[report.claim.machine] for report in reports}
-        assumed |= {(INTENT, report.key.scope): Document(INTENT, report.key.scope) for report in reports}
+        assumed |= {INTENT.key(scope): INTENT.new(self._ledger, scope, []) for scope in scopes}
         view = prefetched(self._ledger, Selection(documents=assumed), rows=Fetched({}, {}, assumed))
         try:
             view.write(intents.adding(view, reports, self._run))
         except ConflictError:
-            self._shared_scopes.update(report.key.scope for report in reports)
+            self._shared_scopes |= scopes
             return False
         return True

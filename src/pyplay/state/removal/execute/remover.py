@@ -19,8 +19,9 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.documents import INTENT, OBSERVED, new_run, update
+from pyplay.ledger.documents import OBSERVED, new_run, update
 from pyplay.ledger.errors import StaleError
+from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
@@ -199,7 +200,7 @@ class Remover:
     def forget_hint(self, hosts: Collection[str]) -> tuple[str, ...]:
         """Return the sentence that says what to do if one of `hosts` no longer exists, if they have records."""
         if hosts:
-            hosts = {*self.ledger.scopes(), *(each.name for each in self.ledger.documents(INTENT))}.intersection(hosts)
+            hosts = {*self.ledger.scopes(), *INTENT.names(self.ledger)}.intersection(hosts)
         if not hosts:
             return ()
         name, host = (min(hosts), min(hosts)) if len(hosts) == 1 else ("a host", "HOST")
