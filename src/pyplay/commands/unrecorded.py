@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
 
     from pyplay.language.playbook.model import Task
+    from pyplay.ledger.kinds.pending import PendingValues
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
     from pyplay.scheduler.context import Observer
@@ -82,7 +83,7 @@ class OptionalLedgerWork(LedgerWork):
     def __init__(self, project: Project) -> None:
         super().__init__(project, partial(_opened, project))
 
-    def _read(self) -> dict[str, dict[str, str]]:
+    def _read(self) -> dict[str, PendingValues]:
         project = self._project
         try:
             pending = without_hanging(project, project.settings.ledger_url, self._read_if_ours)
@@ -95,7 +96,7 @@ class OptionalLedgerWork(LedgerWork):
             project.warn(busy_warning(holders, "that command is still running, and may change the same resources"))
         return pending
 
-    def _read_if_ours(self) -> dict[str, dict[str, str]]:
+    def _read_if_ours(self) -> dict[str, PendingValues]:
         project = self._project
         settings = project.settings
         with _opened(project) as (ledger, stack):

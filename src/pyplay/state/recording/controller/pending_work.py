@@ -12,9 +12,10 @@ from contextlib import nullcontext
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.history.pending_work import PendingKind, PendingWork, name_digest
-from pyplay.ledger.documents import PENDING, update
+from pyplay.history.pending_work import PendingKind, PendingWork
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.pending import PENDING, PendingValues, WorkKey
+from pyplay.ledger.kinds.renaming import stack_digest
 from pyplay.ledger.locks import running_elsewhere
 from pyplay.ledger.model import Document, Holder, Transaction
 from pyplay.ledger.prefetch import prefetched
@@ -34,72 +35,66 @@ if TYPE_CHECKING:
 
 
 class LedgerWork:
-    """The `LedgerBackend` in the ledger and stack that `opening` yields. Its methods raise LedgerError.
-
-    Each stack and host has a document, which maps the `key` of each `PendingWork` to its `value`. Since schema 5, the
-    key is followed by a newline and the marks that say on which host the work is pending, since several inventories may
-    have a host of that name (see `HostIdentities.owes`).
-    """
+    """The `LedgerBackend` in the ledger and stack that `opening` yields. Its methods raise LedgerError."""
 
     def __init__(self, project: Project, opening: Callable[[], AbstractContextManager[tuple[Ledger, str]]]) -> None:
         self._project = project
         self._opening = opening
         self._pending: dict[str, dict[str, PendingWork]] = {}  # by host and key
-        self._rows: defaultdict[tuple[str, str], dict[str, str]] = defaultdict(dict)  # their parts of the documents
-        self._unsaved: defaultdict[str, dict[str, str | None]] = defaultdict(dict)  # by host; None deletes
+        self._rows: defaultdict[tuple[str, str], dict[WorkKey, str]] = defaultdict(dict)  # their stored form
+        self._unsaved: defaultdict[str, dict[WorkKey, str | None]] = defaultdict(dict)  # by host; None deletes
         self._written: dict[tuple[str, str], Document] = {}  # as they were stored, by kind and name
         self.running: dict[str, Holder] = {}  # by host, another process whose entries were omitted when they were read
 
     @cached_property
-    def _bodies(self) -> dict[str, dict[str, str]]:
+    def _stored(self) -> dict[str, PendingValues]:
         return self._read()
 
-    def _read(self) -> dict[str, dict[str, str]]:
+    def _read(self) -> dict[str, PendingValues]:
         with self._opening() as (ledger, stack):
             return self._read_from(ledger, stack)
 
-    def _read_from(self, ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
-        """Return the bodies of the documents of `stack`, by host. A document is named by stack digest and host."""
-        prefix = name_digest(stack)
-        by_host = {each.name.removeprefix(prefix): each.body for each in ledger.documents(PENDING, prefix)}
+    def _read_from(self, ledger: Ledger, stack: str) -> dict[str, PendingValues]:
+        """Return the documents of `stack`, by host."""
+        prefix = stack_digest(stack)
+        by_host = {name.removeprefix(prefix): values for name, values in PENDING.read_all(ledger, prefix).items()}
         # A running apply records each action as cut off until it answers, and it runs its own handlers.
         holders = running_elsewhere(ledger, by_host) if by_host else {}
         self.running = {host: holder for host, holder in holders.items() if holder.stack == stack}
-        return {host: body for host, body in by_host.items() if host not in self.running}
+        return {host: values for host, values in by_host.items() if host not in self.running}
 
     def hosts(self) -> list[str]:
         """Return the hosts that may have pending work."""
-        return [*self._bodies]
+        return [*self._stored]
 
     def of(self, host: str) -> Mapping[str, PendingWork]:
         """Return the work that is pending on `host`, by key."""
         if host not in self._pending:
-            body = self._bodies.get(host, {})
+            values = self._stored.get(host, {})
             pending = self._pending[host] = {}
-            for stored_name, value in body.items():
-                key, _, marks = stored_name.partition("\n")
-                if self._project.identities.owes(host, marks):  # and not another host of the same name
-                    pending[key] = PendingWork.parse(key, value)
-                    self._rows[host, key][stored_name] = value
+            for row, value in values.items():
+                if self._project.identities.owes(host, row.marks):  # and not another host of the same name
+                    pending[row.key] = PendingWork.parse(row.key, value)
+                    self._rows[host, row.key][row] = value
         return self._pending[host]
 
     def put(self, host: str, work: PendingWork) -> None:
         """Make `work` pending."""
         if work.key in self.of(host):
             self.delete(host, work.key)
-        stored_name = f"{work.key}\n{self._project.identities.mark(host)}"
+        row = WorkKey(work.key, self._project.identities.mark(host))
         self._pending[host][work.key] = work
-        self._rows[host, work.key][stored_name] = self._unsaved[str.__str__(host)][stored_name] = work.value
+        self._rows[host, work.key][row] = self._unsaved[str.__str__(host)][row] = work.value
 
     def delete(self, host: str, key: str) -> None:
         """Clear the work that `of` has under `key`."""
         del self._pending[host][key]
         unsaved = self._unsaved[str.__str__(host)]
-        for stored_name, value in self._rows.pop((host, key)).items():
-            unsaved[stored_name] = None
+        for row, value in self._rows.pop((host, key)).items():
+            unsaved[row] = None
             # If it is not certain that `host` is the one that was notified, the handler stays pending for that one.
-            if marks := self._project.identities.after_run(host, stored_name.partition("\n")[2]):
-                unsaved[f"{key}\n{marks}"] = value
+            if marks := self._project.identities.after_run(host, row.marks):
+                unsaved[WorkKey(key, marks)] = value
 
     def save(self) -> None:
         """Write the changes."""
@@ -108,22 +103,36 @@ class LedgerWork:
 
     def _write(self) -> None:
         with self._opening() as (ledger, stack):
-            changes = {(PENDING, name_digest(stack) + host): each for host, each in self._unsaved.items()}
+            changes = {stack_digest(stack) + host: each for host, each in self._unsaved.items()}
+            keys = set(map(PENDING.key, changes))
             # An apply writes after many tasks. What it wrote last need not be read: a wrong version is a conflict.
-            known = Fetched({}, {}, self._written) if changes.keys() <= self._written.keys() else None
-            view = prefetched(ledger, Selection(documents=changes), rows=known)
+            known = Fetched({}, {}, self._written) if keys <= self._written.keys() else None
+            view = prefetched(ledger, Selection(documents=keys), rows=known)
             written: dict[tuple[str, str], Document] = {}
 
-            def transaction() -> Transaction:
-                old = {name: view.document(*name) for name in changes}
-                new = {name: replace(old[name], body=_changed(old[name].body, changes[name])) for name in changes}
-                for name, each in new.items():
-                    written[name] = replace(each, version=each.version + 1) if each.body else Document(*name)
-                return _writing(list(new.values()))
+            def build_transaction() -> Transaction:
+                transaction = Transaction()
+                for name, changed_rows in changes.items():
+                    written[PENDING.key(name)] = _add_write(view, name, changed_rows, transaction)
+                return transaction
 
-            update(view, transaction)
+            update(view, build_transaction)
         self._written |= written
         self._unsaved.clear()
+
+
+def _add_write(ledger: Ledger, name: str, changes: Mapping[WorkKey, str | None], transaction: Transaction) -> Document:
+    """Add the write that makes `changes` to the document `name`. Return the document as it will be stored then."""
+    stored = PENDING.stored(ledger, name)
+    values = {row: value for row, value in {**stored.value, **changes}.items() if value is not None}
+    if values:
+        transaction.put.append(stored.with_value(values))
+        return PENDING.new(ledger, name, values, stored.document.version + 1)
+    if stored.exists:
+        transaction.remove.append(stored.document)
+    else:
+        transaction.unchanged.append(stored.document)
+    return PENDING.new(ledger, name, {})
 
 
 def in_ledger(project: Project, ledger: Ledger, stack: str) -> LedgerWork:
@@ -189,20 +198,3 @@ def discard_ended_units(project: Project, ledger: Ledger, store: PendingStore, h
     for host, work in pending.items():
         for unit in ended.intersection(work):
             store.discard(host, unit)
-
-
-def _changed(body: dict[str, str] | None, changes: dict[str, str | None]) -> dict[str, str]:
-    changed = dict(body or {})
-    for stored_name, value in changes.items():
-        if value is None:
-            changed.pop(stored_name, None)
-        else:
-            changed[stored_name] = value
-    return changed
-
-
-def _writing(documents: Sequence[Document]) -> Transaction:
-    """Return the transaction that stores `documents`, and deletes those that have become empty."""
-    emptied = [document for document in documents if document.version and not document.body]  # 0 if it is not stored
-    absent = [document for document in documents if not (document.version or document.body)]
-    return Transaction(put=[document for document in documents if document.body], remove=[*emptied], unchanged=absent)
