@@ -12,12 +12,10 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.documents import ACTION_HOSTS, update
 from pyplay.ledger.host_records import Action, Edit, HostRecord, edit_records, records_by_host
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.kinds.action_hosts import ACTION_HOSTS, HostsByAddress
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import action_digest
 from pyplay.state.plan.model.steps import Verdict
@@ -28,8 +26,6 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.state.plan.model.steps import Plan, Step
-
-_MAX_SINGLE_HOST_ACTIONS = 2000  # the oldest are dropped, since the ledger cannot tell which tasks were deleted
 
 
 def is_action(step: Step) -> bool:
@@ -59,7 +55,7 @@ class AppliedActions:
 
     def single_hosts(self) -> Mapping[str, str]:
         """Return, by address, where each action last ran. It is "" for one that an apply has run on several hosts."""
-        return dict(self._ledger.document(ACTION_HOSTS, self._stack).body or ())
+        return ACTION_HOSTS.read(self._ledger, self._stack)
 
     def address_of(self, address: str) -> str:
         """Return a task's `address` in the form that the ledger has."""
@@ -117,16 +113,14 @@ class AppliedActions:
             for action in actions:
                 locations[action.address].add(action.delegate or host)
 
-        def transaction() -> Transaction:
-            document = self._ledger.document(ACTION_HOSTS, self._stack)
-            recorded: dict[str, str] = dict(document.body or ())
+        def with_locations(stored: HostsByAddress) -> HostsByAddress:
+            recorded = dict(stored)
             for address, hosts in locations.items():
                 if len(hosts) > 1:
                     recorded[address] = ""
                 elif address not in recorded or (recorded[address] and may_move):
                     recorded[address] = min(hosts)
-            body = [list(pair) for pair in recorded.items()][-_MAX_SINGLE_HOST_ACTIONS:]
-            return Transaction(put=[] if body == document.body else [replace(document, body=body)])
+            return recorded
 
         if locations:
-            update(self._ledger, transaction)
+            ACTION_HOSTS.edit(self._ledger, self._stack, with_locations)
