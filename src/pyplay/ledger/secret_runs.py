@@ -1,8 +1,8 @@
 """Remember where a run with a secret or `no_log` may have put lines into files that no apply has read since.
 
-Say that a command appends the hash of a password to `app.conf`. That line does not hold the secret, so masking does not
-find it, and it looks like any edit by hand. So a diff hides all added lines of the machine's files, until an apply has
-checked a file's content again.
+For example, a command appends the hash of a password to `app.conf`. That line does not hold the secret, so masking does
+not find it, and it looks like any edit by hand. So a diff hides all added lines of the machine's files, until an apply
+has checked a file's content again.
 
 Each such machine has a document, which starts out as `{}`. A later apply adds its stack, with the digests of the
 paths of those files that it has not checked. So `{"site.yml": []}` means that all files of `site.yml` are checked.
@@ -12,44 +12,45 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.ledger.documents import SECRET_RUNS
-from pyplay.ledger.model import Document
+from pyplay.ledger.kinds.secret_runs import SECRET_RUNS
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.model import Claim, Document, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
 
 
 def with_secret_run(ledger: Ledger, machines: Iterable[str]) -> list[Document]:
     """Return the documents to store after such a run on `machines`."""
-    stored = {document.name: document for document in ledger.documents(SECRET_RUNS)}
-    documents = (stored.get(machine) or Document(SECRET_RUNS, machine) for machine in machines)
-    return [replace(document, body={}) for document in documents if document.body != {}]
+    recorded = {stored.name: stored for stored in SECRET_RUNS.all_stored(ledger)}
+    documents: list[Document] = []
+    for machine in machines:
+        if machine not in recorded:
+            documents.append(SECRET_RUNS.new(ledger, machine, {}))
+        elif recorded[machine].value:
+            documents.append(recorded[machine].with_value({}))
+    return documents
 
 
 def with_stack_checked(ledger: Ledger, machine: str, stack: str, left_out: Iterable[LedgerEntry]) -> list[Document]:
     """Return the document to store, if any, after an apply has checked all files of `stack` but those `left_out`."""
-    document = ledger.document(SECRET_RUNS, machine)
-    if document.body is None:
+    stored = SECRET_RUNS.stored(ledger, machine)
+    if not stored.exists:
         return []
     unchecked = {_digest(ledger, entry) for entry in left_out}
-    if stack in document.body:  # what an earlier apply has checked stays checked
-        unchecked.intersection_update(document.body[stack])
-    body = {**document.body, stack: sorted(unchecked)}
-    if body == document.body:
-        return []
-    return [replace(document, body=body)]
+    if stack in stored.value:  # what an earlier apply has checked stays checked
+        unchecked.intersection_update(stored.value[stack])
+    value = {**stored.value, stack: sorted(unchecked)}
+    return [] if value == stored.value else [stored.with_value(value)]
 
 
 def unread_files(ledger: Ledger, machine: str, entries: Iterable[LedgerEntry]) -> Iterator[LedgerEntry]:
     """Yield those `entries` of `machine` that are files in which such a run may have left a line."""
-    body = ledger.document(SECRET_RUNS, machine).body
-    if body is None:
+    stored = SECRET_RUNS.stored(ledger, machine)
+    if not stored.exists:
         return
-    unchecked = {stack: set(digests) for stack, digests in body.items()}
+    unchecked = {stack: set(digests) for stack, digests in stored.value.items()}
 
     def has_checked(stack: str, entry: LedgerEntry) -> bool:
         return stack in unchecked and _digest(ledger, entry) not in unchecked[stack]

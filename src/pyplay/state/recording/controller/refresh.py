@@ -24,8 +24,9 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import SECRET_RUNS, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.kinds.secret_runs import SECRET_RUNS
 from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
 from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of, store_manifest
@@ -451,7 +452,7 @@ class Refresh:
 
     def _transaction_for(self, answers: Sequence[MachineState]) -> Transaction:
         scopes = {key.scope for answer in answers for key in answer.versions}
-        secret_runs = {(SECRET_RUNS, answer.machine) for answer in answers}
+        secret_runs = {SECRET_RUNS.key(answer.machine) for answer in answers}
         view = prefetched(self._ledger, Selection(scopes=scopes, entries=Entries.NAMED, documents=secret_runs))
         trees = [key for answer in answers for key in answer.trees]
         view = with_blobs(view, manifest_digests(self._ledger.find(trees).values()))
