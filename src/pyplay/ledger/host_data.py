@@ -18,10 +18,10 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_records import HostRecord
 from pyplay.ledger.kinds.base import Stored
 from pyplay.ledger.kinds.intent import INTENT
+from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.machines import merged, renamed
 from pyplay.ledger.model import Document, Key, Transaction
 from pyplay.ledger.moves import Move, apply_moves, move_entry
-from pyplay.ledger.observed_files import ObservedFiles
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Sequence
@@ -177,14 +177,7 @@ def _intents(renaming: Renaming, document: Document) -> Any:
 
 
 def _observed_files(renaming: Renaming, document: Document) -> Any:
-    observed = ObservedFiles(renaming.ledger, document.name, document)
-    observed.drop(lambda file: not renaming.keeps(file.stack, file.host))
-    for path, file in observed.files.items():
-        address = apply_moves(file.address, "address", renaming.moves)
-        observed.files[path] = file._replace(
-            stack=renaming.stack(file.stack), host=renaming.host(file.host), address=address
-        )
-    return next(iter(observed.documents()), document).body
+    return OBSERVED.renamed(Stored(OBSERVED, renaming.ledger, document), renaming).body
 
 
 def _secret_runs(renaming: Renaming, document: Document) -> Any:

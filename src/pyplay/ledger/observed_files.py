@@ -12,13 +12,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import OBSERVED, update
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.observed import OBSERVED, Observed, ObservedFile
 from pyplay.ledger.model import ACTION, SECRET_TEXT, ChangeRecord, Claim, Document, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import in_groups, with_documents
 
@@ -27,28 +25,6 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.claims import Report
     from pyplay.ledger.store.sql import Ledger
-
-_MAX_FILES = 5000  # for one machine; the oldest are dropped
-
-
-class ObservedFile(NamedTuple):
-    """The file `path`, and the task during which it last changed. If `is_hidden`, the path contains a secret."""
-
-    path: str
-    exists: bool
-    stack: str
-    host: str
-    address: str
-    task: str
-    binding: str
-    is_hidden: bool
-
-
-def _stored_file(row: Any) -> ObservedFile:
-    if len(row) > len(ObservedFile._fields):  # ledger 9 has the file's attributes, and a route
-        path, attributes, *task, _route, binding, is_hidden = row
-        row = path, attributes is not None, *task, binding, is_hidden
-    return ObservedFile(*row)
 
 
 def record_of_observation(report: Report, run: str, undo_data: str) -> ChangeRecord:
@@ -63,40 +39,25 @@ def record_of_observation(report: Report, run: str, undo_data: str) -> ChangeRec
 
 
 class ObservedFiles:
-    """The document of one machine. One that was encrypted with another key counts as empty.
+    """An editable copy of what is `Observed` on `machine`. The dicts keep the order, and hold each path once."""
 
-    Attributes:
-        files: The observed files, by path, oldest first.
-        secret_paths: The files that ever changed during a task with a secret or `no_log`.
-        created: The paths that commands and handlers have created.
-        left_homes: The homes that remain of removed users, each with its user's name.
-    """
-
-    def __init__(self, ledger: Ledger, machine: str, document: Document | None = None) -> None:
-        self._codec = ledger.codec
-        self._document = document or ledger.document(OBSERVED, machine)
-        body = self._document.body and self._codec.decrypt(self._document.body)
-        stored: Any = body if is_map(body) else {"files": [], "secret": []}
-        self.files = {row[0]: _stored_file(row) for row in stored["files"]}
-        self.secret_paths: dict[str, None] = dict.fromkeys(stored["secret"])
-        # Ledger 9 does not tell created files from changed ones.
-        self.created: dict[str, None] = dict.fromkeys(stored.get("created", self.files))
-        self.left_homes: dict[str, str] = dict(stored.get("homes", ()))
-        self._stored = dumps(self._body())
-
-    def _body(self) -> dict[str, Any]:
-        lists = {
-            "files": self.files.values(),
-            "secret": self.secret_paths,
-            "created": self.created,
-            "homes": self.left_homes.items(),
-        }
-        return {name: [*items][-_MAX_FILES:] for name, items in lists.items()}
+    def __init__(self, ledger: Ledger, machine: str) -> None:
+        self._stored = OBSERVED.stored(ledger, machine)
+        observed = self._stored.value
+        self.files = {file.path: file for file in observed.files}
+        self.secret_paths: dict[str, None] = dict.fromkeys(observed.secret)
+        self.created: dict[str, None] = dict.fromkeys(observed.created)
+        self.left_homes = dict(observed.homes)
 
     def documents(self) -> list[Document]:
         """Return the document to store, if it has changed."""
-        body = self._body()
-        return [] if dumps(body) == self._stored else [replace(self._document, body=self._codec.encrypt(body))]
+        observed = Observed(
+            files=tuple(self.files.values()),
+            secret=tuple(self.secret_paths),
+            created=tuple(self.created),
+            homes=tuple(self.left_homes.items()),
+        )
+        return [] if observed == self._stored.value else [self._stored.with_value(observed)]
 
     def drop(self, is_dropped: Callable[[ObservedFile], bool]) -> None:
         """Drop some of the `files`."""
@@ -173,7 +134,7 @@ class ObservedChanges:
         self.created.clear()
 
     def _transaction(self, ledger: Ledger, machines: Sequence[str]) -> Transaction:
-        view, transaction = with_documents(ledger, OBSERVED, machines), Transaction()
+        view, transaction = with_documents(ledger, OBSERVED.stored_as, machines), Transaction()
         for machine in machines:
             recorded, changes = ObservedFiles(view, machine), self._files[machine]
             deleted = tuple(f"{path}/" for path, file in changes.items() if file is None)

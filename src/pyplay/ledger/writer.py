@@ -30,9 +30,10 @@ from pyplay.ledger.claims import (
     undo_data_without_drift,
 )
 from pyplay.ledger.codec import RowCodec, dumps
-from pyplay.ledger.documents import OBSERVED, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.fired_triggers import FiredTriggers
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.machine_records import admitted
 from pyplay.ledger.model import (
     ACTION,
@@ -137,7 +138,7 @@ class Writer:
     def selection_for(self, reports: Sequence[Report]) -> Selection:
         """Return the rows that `transaction_for` reads."""
         machines = {MACHINE.key(report.claim.machine) for report in reports}
-        documents = machines | {(OBSERVED, report.key.scope) for report in reports if reveals_secret_path(report)}
+        documents = machines | {OBSERVED.key(report.key.scope) for report in reports if reveals_secret_path(report)}
         _, selection = self._needed_entries(reports)
         return selection._replace(documents=documents)
 

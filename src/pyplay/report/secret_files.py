@@ -71,7 +71,7 @@ class SecretFiles:
 
     def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
-        from pyplay.ledger.documents import OBSERVED  # noqa: PLC0415  # only beside a ledger
+        from pyplay.ledger.kinds.observed import OBSERVED  # noqa: PLC0415
         from pyplay.ledger.kinds.secret_runs import SECRET_RUNS  # noqa: PLC0415
         from pyplay.ledger.observed_files import ObservedFiles  # noqa: PLC0415
         from pyplay.ledger.prefetch import each_scope  # noqa: PLC0415
@@ -83,7 +83,7 @@ class SecretFiles:
         unread_calls: dict[str, object] = {}  # the digest of what pyplay wrote
         secret_calls: set[str] = set()
         for scope, view in each_scope(
-            ledger, new_scopes, Entries.WITHOUT_MEMBERS, kinds=[SECRET_RUNS.stored_as, OBSERVED]
+            ledger, new_scopes, Entries.WITHOUT_MEMBERS, kinds=[SECRET_RUNS.stored_as, OBSERVED.stored_as]
         ):
             self.add_old_secrets(ledger)
             self.add(ObservedFiles(view, scope).secret_paths)

@@ -24,8 +24,9 @@ from pyplay.ledger.baselines import (
     managed_fields,
     storing,
 )
-from pyplay.ledger.documents import BASELINE, OBSERVED, update
+from pyplay.ledger.documents import BASELINE, update
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.machines import is_proven
 from pyplay.ledger.model import CONTROLLER, Key, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
@@ -199,7 +200,7 @@ class BaselineUpdate:
     def _transaction(
         self, scans: Mapping[str, Scan], contents: Mapping[str, Contents], *, accepts_all: bool
     ) -> Transaction:
-        view, transaction = self._view(contents, (*KINDS, OBSERVED)), Transaction()
+        view, transaction = self._view(contents, (*KINDS, OBSERVED.stored_as)), Transaction()
         for machine, now in contents.items():
             scan, old, baseline = scans[machine], header_of(view, machine), baseline_of(view, machine)
             watched = sorted(self._watched(machine, old).difference(now.too_large))

@@ -11,9 +11,9 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.baselines import crontab_paths
-from pyplay.ledger.documents import OBSERVED
 from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.host_records import Edit, edit_records, no_longer_rebuilt, read_records
+from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.model import CONTROLLER, SECRET_TEXT, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import GROUP_SIZE, each_scope, prefetched, with_blobs
@@ -176,7 +176,7 @@ class DriftCheck:
         trees = ledger.find([key for state in states for key in state.trees]).values()
         changed = [state.machine for state in states if state.evidence.changes]
         scopes = {scope for machine in answers for scope in self.scopes[machine]}.union(changed)
-        selection = Selection(scopes, Entries.WITHOUT_MEMBERS, documents={(OBSERVED, machine) for machine in changed})
+        selection = Selection(scopes, Entries.WITHOUT_MEMBERS, documents={OBSERVED.key(machine) for machine in changed})
         view = with_blobs(prefetched(ledger, selection), manifest_digests(trees))
         with RunTimes(self._project.settings) as history:
             for machine, answer in answers.items():

@@ -15,8 +15,8 @@ from pyplay.state.inspection.findings import Attribute, subject_of
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
+    from pyplay.ledger.kinds.observed import ObservedFile
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.observed_files import ObservedFile
     from pyplay.state.inspection.causes import Upgrade
     from pyplay.state.inspection.findings import Finding
     from pyplay.state.inspection.unmanaged import Change

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.documents import OBSERVED, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.observed import OBSERVED, ObservedFile
 from pyplay.ledger.machines import bindings_of
 from pyplay.ledger.model import CONTROLLER, Transaction
-from pyplay.ledger.observed_files import ObservedFile, ObservedFiles
+from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import with_documents
 
 if TYPE_CHECKING:
@@ -19,8 +20,8 @@ if TYPE_CHECKING:
 
 def observed_by_machine(ledger: Ledger, stack: str | None, hosts: Collection[str]) -> dict[str, list[ObservedFile]]:
     """Return the observed files of `stack`, or of all stacks, that the tasks of `hosts` have left on those hosts."""
-    machines = [each.name for each in ledger.documents(OBSERVED) if each.name in hosts or each.name == CONTROLLER]
-    view = with_documents(with_documents(ledger, MACHINE.stored_as, machines), OBSERVED, machines)
+    machines = [name for name in OBSERVED.names(ledger) if name in hosts or name == CONTROLLER]
+    view = with_documents(with_documents(ledger, MACHINE.stored_as, machines), OBSERVED.stored_as, machines)
     by_machine: dict[str, list[ObservedFile]] = {}
     for machine in machines:
         bindings = bindings_of(MACHINE.read(view, machine))  # a rebuilt host has others

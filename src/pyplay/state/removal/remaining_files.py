@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.host_records import read_records
+from pyplay.ledger.kinds.observed import ObservedFile
 from pyplay.ledger.model import Key
-from pyplay.ledger.observed_files import ObservedFile, ObservedFiles
+from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.report.shown import join_names
 from pyplay.state.inspection.observed import observed_by_machine
 from pyplay.state.plan.model.removals import Disposition

@@ -19,10 +19,11 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.documents import OBSERVED, new_run, update
+from pyplay.ledger.documents import new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases
@@ -341,7 +342,7 @@ class Remover:
                     self.edits.append((scope, *outcome.edited))
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
-        view = prefetched(self.ledger, Selection(scopes=[scope], documents={(OBSERVED, scope)}))
+        view = prefetched(self.ledger, Selection(scopes=[scope], documents={OBSERVED.key(scope)}))
         transaction = transaction_of(view.entries(scope), completed, self._run, self._update_entry)
         changed = [removal for removal, _ in completed if removal.changes]
         observed = ObservedFiles(view, scope)
