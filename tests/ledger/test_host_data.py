@@ -17,6 +17,7 @@ from pyplay.ledger import baselines, documents, intents, machines
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_data import KINDS, Renaming
 from pyplay.ledger.host_records import Action, CommandPath, Edit, edit_records
+from pyplay.ledger.kinds.baseline import storing
 from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import Document, Key, Observation, Transaction
 from pyplay.ledger.moves import Move
@@ -79,7 +80,7 @@ def fill(ledger, host):
     observed.add(replace(created, observation=Observation.OTHER_EFFECTS))
     observed.write(ledger)
     header = baselines.Header(["/etc"], {}, is_root=True, binding=seen["binding"], machine_id="")
-    ledger.write(Transaction(put=[*baselines.storing(ledger, host, header, baselines.Manifest(("/etc",), (), {}))]))
+    ledger.write(Transaction(put=[*storing(ledger, host, header, baselines.Manifest(("/etc",), (), {}))]))
     intents.add(ledger, [created], "run")
     ledger.write(Transaction(put=[*with_secret_run(ledger, [host])]))
     ledger.write(Transaction(put=[*with_stack_checked(ledger, host, "site.yml", ())]))

@@ -10,7 +10,8 @@ from ledger_rows import FILE, report
 from secret_site import SITE, SecretSite
 from starts import PYPLAY
 
-from pyplay.ledger.documents import BASELINE_FILES, new_run
+from pyplay.ledger.documents import new_run
+from pyplay.ledger.kinds.baseline_files import BASELINE_FILES
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.store.trimming import purge_runs
@@ -221,7 +222,7 @@ def test_only_an_account_that_existed_before_keeps_an_old_password(ledger, befor
 
 def test_the_search_for_unused_blobs_passes_over_a_baseline(local):
     encrypted = local.codec.key.encrypt(zlib.compress(bytes(range(256))))
-    baseline = Document(BASELINE_FILES, "web1", base64.b64encode(encrypted).decode())
+    baseline = Document(BASELINE_FILES.stored_as, "web1", base64.b64encode(encrypted).decode())
     local.write(Transaction(put=[baseline], blobs=dict([local.codec.content(LEAKED.encode())])))
     purge_runs(local, [], Transaction())
     assert LEAKED.encode() not in everything_in(local)

@@ -16,25 +16,16 @@ Besides files, it has items. Their names do not start with a slash:
 
 from __future__ import annotations
 
-import json
-from base64 import b64decode, b64encode
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
-from pyplay.ledger.documents import BASELINE, BASELINE_FILES
-from pyplay.ledger.kinds.machine import MACHINE
-from pyplay.ledger.machines import bindings_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Collection, Iterator, Sequence
 
     from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import Document, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+    from pyplay.ledger.model import LedgerEntry
 
-KINDS = (MACHINE.stored_as, BASELINE, BASELINE_FILES)
-"""The kinds of the documents from which a baseline is read."""
 ACCOUNT_FILES = {
     "/etc/passwd": "user:",
     "/etc/subuid": "user:",
@@ -233,34 +224,3 @@ class Header(NamedTuple):
     binding: str
     machine_id: str
     open_run: OpenRun | None = None
-
-
-def header_of(ledger: Ledger, machine: str) -> Header | None:
-    """Return the header of the baseline of `machine`, if it has one."""
-    body = ledger.document(BASELINE, machine).body
-    fields: Any = body and ledger.codec.decrypt(body)
-    if not is_list(fields):
-        return None
-    header, known = Header(*fields), MACHINE.read(ledger, machine)
-    if header.open_run is not None:
-        header = header._replace(open_run=OpenRun(*header.open_run))
-    is_current = known and header.binding in bindings_of(known) and header.machine_id in ("", known.get("id"))
-    return header if is_current else None
-
-
-def baseline_of(ledger: Ledger, machine: str) -> Manifest | None:
-    """Return the baseline of `machine`, if it has one."""
-    body = header_of(ledger, machine) and ledger.document(BASELINE_FILES, machine).body
-    if not (data := body and ledger.codec.read_content(b64decode(body))):
-        return None
-    roots, closed, files = json.loads(data)
-    return Manifest(tuple(roots), tuple(closed), {path: FileState(*state) for path, state in files.items()})
-
-
-def storing(ledger: Ledger, machine: str, header: Header, baseline: Manifest | None) -> Iterable[Document]:
-    """Return the documents that store `header`, and `baseline` unless that is None."""
-    bodies = {BASELINE: ledger.codec.encrypt(header)}
-    if baseline is not None:
-        _digest, blob = ledger.codec.content(json.dumps(baseline, separators=(",", ":")).encode())
-        bodies[BASELINE_FILES] = b64encode(blob).decode()
-    return [replace(ledger.document(kind, machine), body=body) for kind, body in bodies.items()]

@@ -11,20 +11,12 @@ import time
 from collections import defaultdict
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import PyplayError
-from pyplay.ledger.baselines import (
-    KINDS,
-    Header,
-    OpenRun,
-    baseline_of,
-    crontab_paths,
-    header_of,
-    managed_fields,
-    storing,
-)
-from pyplay.ledger.documents import BASELINE, update
+from pyplay.ledger.baselines import Header, OpenRun, crontab_paths, managed_fields
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.baseline import BASELINE, BASELINE_KINDS, baseline_of, header_of, storing
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.machines import is_proven
@@ -42,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.base.config.settings import Settings
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.baselines import Manifest
+    from pyplay.ledger.kinds.base import DocumentKind
     from pyplay.ledger.store.sql import Ledger
     from pyplay.state.inspection.scanning import Contents
 
@@ -51,9 +44,7 @@ if TYPE_CHECKING:
 def headers_of(ledger: Ledger, machines: Iterable[str]) -> dict[str, Header | None]:
     """Return the header of the baseline of each of `machines` that has ever answered."""
     names = list(machines)
-    view = prefetched(
-        ledger, Selection(documents={(kind, name) for kind in (MACHINE.stored_as, BASELINE) for name in names})
-    )
+    view = prefetched(ledger, Selection(documents={kind.key(name) for kind in (MACHINE, BASELINE) for name in names}))
     return {name: header_of(view, name) for name in names if MACHINE.read(view, name)}
 
 
@@ -120,7 +111,7 @@ class BaselineUpdate:
 
     def _opening(self, scans: Mapping[str, Scan], history: RunTimes) -> Transaction:
         """Return the transaction that opens a run on the machines. The work of the last open run is accepted."""
-        view, transaction = self._view(scans, KINDS), Transaction()
+        view, transaction = self._view(scans, BASELINE_KINDS), Transaction()
         for machine, scan in scans.items():
             header, baseline = header_of(view, machine), baseline_of(view, machine)
             if header is None or baseline is None or not is_proven(MACHINE.read(view, machine), scan.identity):
@@ -170,7 +161,7 @@ class BaselineUpdate:
         now = scan.contents(self._ledger.codec).manifest
 
         def transaction() -> Transaction:
-            view = self._view([machine], KINDS)
+            view = self._view([machine], BASELINE_KINDS)
             header, baseline = header_of(view, machine), baseline_of(view, machine)
             if header is None or baseline is None:
                 return Transaction()
@@ -178,8 +169,8 @@ class BaselineUpdate:
 
         update(self._ledger, transaction)
 
-    def _view(self, machines: Iterable[str], kinds: Sequence[str]) -> Ledger:
-        return prefetched(self._ledger, Selection(documents={(kind, name) for name in machines for kind in kinds}))
+    def _view(self, machines: Iterable[str], kinds: Sequence[DocumentKind[Any]]) -> Ledger:
+        return prefetched(self._ledger, Selection(documents={kind.key(name) for name in machines for kind in kinds}))
 
     def _is_unchanged(self, header: Header | None, machine: str, scan: Scan) -> bool:
         if machine in self.crontabs or not self._is_complete(machine, header, scan.route):
@@ -188,7 +179,7 @@ class BaselineUpdate:
 
     def _closing(self, machines: Sequence[str], unchanged: Collection[str]) -> Transaction:
         """Return the transaction that drops the open run of the `unchanged` machines, and ends that of the others."""
-        view, transaction = self._view(machines, (MACHINE.stored_as, BASELINE)), Transaction()
+        view, transaction = self._view(machines, (MACHINE, BASELINE)), Transaction()
         for machine in machines:
             header = header_of(view, machine)
             run = header and header.open_run
@@ -200,7 +191,7 @@ class BaselineUpdate:
     def _transaction(
         self, scans: Mapping[str, Scan], contents: Mapping[str, Contents], *, accepts_all: bool
     ) -> Transaction:
-        view, transaction = self._view(contents, (*KINDS, OBSERVED.stored_as)), Transaction()
+        view, transaction = self._view(contents, (*BASELINE_KINDS, OBSERVED)), Transaction()
         for machine, now in contents.items():
             scan, old, baseline = scans[machine], header_of(view, machine), baseline_of(view, machine)
             watched = sorted(self._watched(machine, old).difference(now.too_large))

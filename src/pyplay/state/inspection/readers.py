@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.ledger import baselines
+from pyplay.ledger.kinds.baseline import BASELINE_KINDS
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
@@ -97,7 +97,7 @@ class DriftReaders:
         selection = Selection(
             scopes={scope for scopes in waiting.values() for scope in scopes},
             entries=Entries.WITHOUT_MEMBERS,
-            documents={(kind, machine) for machine in waiting for kind in baselines.KINDS},
+            documents={kind.key(machine) for machine in waiting for kind in BASELINE_KINDS},
         )
         view = prefetched(self._ledger, selection)
         rows = Fetched({scope: view.entries_without_members(scope) for scope in selection.scopes}, {}, {})

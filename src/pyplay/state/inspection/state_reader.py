@@ -21,9 +21,9 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, PyplayError
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import DATA
-from pyplay.ledger.baselines import baseline_of
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import NO_DIFF, changed_since_apply
+from pyplay.ledger.kinds.baseline import baseline_of
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import MachineRecord, is_proven, may_use
 from pyplay.ledger.readings import manifest_of
