@@ -16,8 +16,8 @@ from pyplay.history.pending_work import name_digest
 from pyplay.ledger import baselines, documents, intents, machines
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_data import KINDS, Renaming
-from pyplay.ledger.host_records import Action, CommandPath, Edit, edit_records
 from pyplay.ledger.kinds.baseline import storing
+from pyplay.ledger.kinds.host_record import Action, CommandPath, Edit, edit_records
 from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import Document, Key, Observation, Transaction
 from pyplay.ledger.moves import Move

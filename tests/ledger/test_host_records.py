@@ -9,8 +9,8 @@ import pytest
 from ledger_rows import ledger_at
 
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import HOST
-from pyplay.ledger.host_records import (
+from pyplay.ledger.kinds.host_record import (
+    HOST,
     Action,
     CommandPath,
     Edit,
@@ -20,8 +20,8 @@ from pyplay.ledger.host_records import (
     edit_records,
     no_longer_rebuilt,
     read_records,
-    record_name,
 )
+from pyplay.ledger.kinds.renaming import stack_and_host
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move
 from pyplay.ledger.store import dump
@@ -48,7 +48,7 @@ RECORD = HostRecord(
 
 
 def write_old_documents(ledger, host="web1"):
-    name = record_name("site.yml", host)
+    name = stack_and_host("site.yml", host)
     ledger.write(Transaction(put=[Document(kind, name, body) for kind, body in OLD_DOCUMENTS.items()]))
 
 
@@ -59,23 +59,23 @@ def stored_rows(ledger):
 
 
 def stored_form(record):
-    return record.stack, record.host, dumps(record.body)
+    return record.stack, record.host, dumps(HOST.encode(record, None))
 
 
 def test_every_field_is_stored():
     record = RECORD._replace(reversals=("digest",))  # the old documents have none
     assert all(record)
-    document = Document(HOST, record_name("site.yml", "web1"), record.body)
-    assert stored_form(HostRecord.of(document)) == stored_form(record)
+    decoded = HOST.decode(HOST.encode(record, None), stack_and_host("site.yml", "web1"), None)
+    assert stored_form(decoded) == stored_form(record)
     for name, default in HostRecord._field_defaults.items():
-        assert record._replace(**{name: default}).body != record.body, name
+        assert stored_form(record._replace(**{name: default})) != stored_form(record), name
 
 
 def test_old_documents_are_read_as_one_record_without_a_write(ledger):
     write_old_documents(ledger)
     serial = ledger.serial()
     assert read_records(ledger, "site.yml") == read_records(ledger, None) == [RECORD]
-    assert HostRecord.of(ledger.document(HOST, record_name("site.yml", "web1"))) == RECORD
+    assert HOST.read(ledger, stack_and_host("site.yml", "web1")) == RECORD
     assert (read_records(ledger, "site"), ledger.serial()) == ([], serial)
 
 

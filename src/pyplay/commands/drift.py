@@ -11,7 +11,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
-from pyplay.ledger.host_records import edit_records
+from pyplay.ledger.kinds.host_record import edit_records
 from pyplay.ledger.lock_names import conflicting_locks, scope_lock
 from pyplay.ledger.locks import describe, locks_of_others
 from pyplay.ledger.model import CONTROLLER

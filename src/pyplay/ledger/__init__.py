@@ -9,7 +9,7 @@ Suppose that an apply creates `/etc/motd` on web1:
 5. `codec` turns that entry into JSON for the database, and encrypts its secrets.
 6. At its end, the apply records how it leaves the file (`readings`). `drift` later compares the host with that.
 
-`host_records` has what is known about a host apart from its resources. `host_data` renames or forgets all documents of
+`kinds` has the documents, which hold all that is not about one resource. `host_data` renames or forgets those of
 a host. `model` has the data types, and `prefetch` reads the rows of many hosts at once.
 Runs without a ledger do not load this package.
 """

@@ -59,7 +59,7 @@ WANTED = "wanted"
 """One document per stack, which says which run last wanted each claim. """
 
 HOST = HOST_KIND
-"""One document per stack and host. See `pyplay.ledger.host_records`."""
+"""One document per stack and host. See `pyplay.ledger.kinds.host_record`."""
 
 PENDING = "owed"
 """One document per stack and host, with its pending work. It is separate because many tasks rewrite it."""

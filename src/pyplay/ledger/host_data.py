@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.ledger import documents as kinds
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.host_records import HostRecord
 from pyplay.ledger.kinds.base import Stored
+from pyplay.ledger.kinds.host_record import HOST
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.machines import merged, renamed
@@ -147,12 +147,7 @@ def _same_body(_renaming: Renaming, document: Document) -> Any:
 
 
 def _host_record(renaming: Renaming, document: Document) -> Any:
-    record = HostRecord.of(document)
-    actions = (action._replace(delegate=renaming.host(action.delegate)) for action in record.actions)
-    kept = (path for path in record.command_paths if renaming.keeps(record.stack, path.machine))
-    paths = (path._replace(machine=renaming.host(path.machine)) for path in kept)
-    new_record = record._replace(actions=tuple(actions), command_paths=tuple(paths))
-    return document.body if new_record == record else new_record.body
+    return HOST.renamed(Stored(HOST, renaming.ledger, document), renaming).body
 
 
 def _machine(renaming: Renaming, document: Document) -> Any:

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.documents import HOST
-from pyplay.ledger.host_records import HostRecord, record_name
+from pyplay.ledger.kinds.host_record import HOST
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.renaming import stack_and_host
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE, ReplacedMachine
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import Machine, MachineRecord, belongs_to, digest_of, is_other_machine, is_proven, updated
@@ -86,6 +86,5 @@ def _mark_rebuilt(ledger: Ledger, scope: str, transaction: Transaction) -> None:
     restored = {claim.stack for entry in entries for claim in entry.claims}
     set_aside = {claim.stack for entry in ledger.entries(scope).values() for claim in entry.claims}
     for stack in sorted(restored | set_aside):
-        document = ledger.document(HOST, record_name(stack, scope))
-        record = HostRecord.of(document)._replace(rebuilt_since="" if stack in restored else now())
-        transaction.store(document, record.body)
+        stored = HOST.stored(ledger, stack_and_host(stack, scope))
+        stored.write(stored.value._replace(rebuilt_since="" if stack in restored else now()), transaction)

@@ -13,7 +13,7 @@ from pyplay.state.inspection.watch_settings import matcher
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from pyplay.ledger.host_records import CommandPath
+    from pyplay.ledger.kinds.host_record import CommandPath
     from pyplay.state.inspection.causes import Upgrade
     from pyplay.state.inspection.findings import Compared, Finding
     from pyplay.state.inspection.run_times import Visit

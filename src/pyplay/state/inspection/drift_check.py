@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.baselines import crontab_paths
 from pyplay.ledger.drift import EXISTS
-from pyplay.ledger.host_records import Edit, edit_records, no_longer_rebuilt, read_records
+from pyplay.ledger.kinds.host_record import Edit, edit_records, no_longer_rebuilt, read_records
 from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.model import CONTROLLER, SECRET_TEXT, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.executor.zygote import Zygote
-    from pyplay.ledger.host_records import CommandPath, HostRecord
+    from pyplay.ledger.kinds.host_record import CommandPath, HostRecord
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from pyplay.base.config.settings import Settings
-    from pyplay.ledger.host_records import HostRecord
+    from pyplay.ledger.kinds.host_record import HostRecord
     from pyplay.ledger.model import LedgerEntry
     from pyplay.run.project import Project
     from pyplay.state.inspection.comparing import Comparison

@@ -9,7 +9,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.state.inspection.unmanaged import Evidence
 
 if TYPE_CHECKING:
-    from pyplay.ledger.host_records import CommandPath
+    from pyplay.ledger.kinds.host_record import CommandPath
     from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Attributes
     from pyplay.state.inspection.differences import Difference

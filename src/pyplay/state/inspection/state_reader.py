@@ -57,7 +57,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.host_records import CommandPath
+    from pyplay.ledger.kinds.host_record import CommandPath
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.state.calls.direct_mode import DirectAccess

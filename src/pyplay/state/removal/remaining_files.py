@@ -10,7 +10,7 @@ from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.addresses import Address, stable_address
-from pyplay.ledger.host_records import read_records
+from pyplay.ledger.kinds.host_record import read_records
 from pyplay.ledger.kinds.observed import ObservedFile
 from pyplay.ledger.model import Key
 from pyplay.ledger.observed_files import ObservedFiles

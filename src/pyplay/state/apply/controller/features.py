@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.user import who_am_i
 from pyplay.ledger.documents import APPLIED, update
-from pyplay.ledger.host_records import edit_records, no_longer_rebuilt
+from pyplay.ledger.kinds.host_record import edit_records, no_longer_rebuilt
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.state.apply.controller.progress import ApplyFeature

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.language.playbook.model import Task
-    from pyplay.ledger.host_records import Action
+    from pyplay.ledger.kinds.host_record import Action
     from pyplay.run.project import Project
     from pyplay.state.plan.model.steps import Plan, Step
     from pyplay.state.predict.controller.guards import Guards

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.host_records import Action, Edit, HostRecord, edit_records, records_by_host
 from pyplay.ledger.kinds.action_hosts import ACTION_HOSTS, HostsByAddress
+from pyplay.ledger.kinds.host_record import Action, Edit, HostRecord, edit_records, records_by_host
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import action_digest
 from pyplay.state.plan.model.steps import Verdict

@@ -12,7 +12,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.host_records import CommandPath, Edit, HostRecord
+from pyplay.ledger.kinds.host_record import CommandPath, Edit, HostRecord
 from pyplay.state.calls.secrecy import holds_secret
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.recording.worker.attachments import reads_of

@@ -16,7 +16,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.history.pending_work import task_key
-from pyplay.ledger.host_records import Edit, HostRecord, LastChange, edit_records, records_by_host
+from pyplay.ledger.kinds.host_record import Edit, HostRecord, LastChange, edit_records, records_by_host
 from pyplay.state.plan.model.basis import planned_hosts
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.history.findings import DRIFT, Finding
 from pyplay.ledger.documents import PROJECTS
-from pyplay.ledger.host_records import edit_records, no_longer_rebuilt, read_records
+from pyplay.ledger.kinds.host_record import edit_records, no_longer_rebuilt, read_records
 from pyplay.run.stack_names import playbooks_of_stack
 
 if TYPE_CHECKING:

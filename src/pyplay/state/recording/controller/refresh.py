@@ -63,7 +63,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.claims import Report
-    from pyplay.ledger.host_records import CommandPath, Edit
+    from pyplay.ledger.kinds.host_record import CommandPath, Edit
     from pyplay.ledger.model import Claim, Document, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger

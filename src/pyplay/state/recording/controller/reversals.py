@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.codec import dumps, portable_arguments
-from pyplay.ledger.host_records import Edit, HostRecord
+from pyplay.ledger.kinds.host_record import Edit, HostRecord
 from pyplay.ledger.resources.model import FILE_CONTENT
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Verdict

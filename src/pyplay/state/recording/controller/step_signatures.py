@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.host_records import Edit, HostRecord, StepDigests, records_by_host
+from pyplay.ledger.kinds.host_record import Edit, HostRecord, StepDigests, records_by_host
 from pyplay.ledger.machines import is_other_machine
 from pyplay.state.plan.model.basis import planned_hosts
 

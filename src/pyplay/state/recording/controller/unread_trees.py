@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.host_records import Edit, HostRecord
+from pyplay.ledger.kinds.host_record import Edit, HostRecord
 from pyplay.state.calls.transfers import is_transfer
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.recording.worker.attachments import steps_of

@@ -8,12 +8,12 @@ Documents are not encrypted. So texts are masked, and what may be secret is stor
 
 from __future__ import annotations
 
-import json
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, override
 
-from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import HOST, update
-from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.base import DocumentKind, Stored
+from pyplay.ledger.kinds.renaming import Naming, Renaming, stack_and_host
+from pyplay.ledger.model import HOST_KIND, Document, Transaction
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence
@@ -114,36 +114,47 @@ class HostRecord(NamedTuple):
     command_paths: tuple[CommandPath, ...] = ()
     rebuilt_since: str = ""
 
-    @classmethod
-    def of(cls, document: Document) -> HostRecord:
-        """Return the record in `document`. That of a missing document is empty."""
-        stack, host = json.loads(document.name)
-        body: dict[str, Any] = document.body or {}
-        return cls(
+
+class _HostKind(DocumentKind[HostRecord]):
+    @override
+    def decode(self, body: Any, name: str, ledger: Ledger) -> HostRecord:
+        stack, host = Naming.STACK_AND_HOST.owner_of(name)
+        parts: dict[str, Any] = body or {}
+        return HostRecord(
             stack,
             host,
-            steps=StepDigests(**body["steps"]) if "steps" in body else None,
-            reversals=tuple(body.get("reversals", ())),
-            actions=tuple(Action(*fields) for fields in body.get("actions", ())),
-            changes=tuple(LastChange(**fields) for fields in body.get("changed", ())),
-            trees=tuple(body.get("trees", {}).items()),
-            command_paths=tuple(CommandPath(stack, host, *fields) for fields in body.get("commands", ())),
-            rebuilt_since=body.get("rebuilt", {}).get("since", ""),
+            steps=StepDigests(**parts["steps"]) if "steps" in parts else None,
+            reversals=tuple(parts.get("reversals", ())),
+            actions=tuple(Action(*fields) for fields in parts.get("actions", ())),
+            changes=tuple(LastChange(**fields) for fields in parts.get("changed", ())),
+            trees=tuple(parts.get("trees", {}).items()),
+            command_paths=tuple(CommandPath(stack, host, *fields) for fields in parts.get("commands", ())),
+            rebuilt_since=parts.get("rebuilt", {}).get("since", ""),
         )
 
-    @property
-    def body(self) -> dict[str, Any] | None:
-        """The body of its document, or None if the record is empty."""
+    @override
+    def encode(self, value: HostRecord, ledger: Ledger) -> object:
         parts = {
-            "steps": self.steps and {name: list(digests) for name, digests in self.steps._asdict().items()},
-            "reversals": list(self.reversals),
-            "actions": [list(action) for action in self.actions],
-            "changed": [change._asdict() for change in self.changes],
-            "trees": dict(self.trees),
-            "commands": [list(path[2:]) for path in self.command_paths],  # the name has the stack and the host
-            "rebuilt": self.rebuilt_since and {"since": self.rebuilt_since},
+            "steps": value.steps and {name: list(digests) for name, digests in value.steps._asdict().items()},
+            "reversals": list(value.reversals),
+            "actions": [list(action) for action in value.actions],
+            "changed": [change._asdict() for change in value.changes],
+            "trees": dict(value.trees),
+            "commands": [list(path[2:]) for path in value.command_paths],  # the name has the stack and the host
+            "rebuilt": value.rebuilt_since and {"since": value.rebuilt_since},
         }
         return {name: part for name, part in parts.items() if part} or None
+
+    @override
+    def renamed(self, stored: Stored[HostRecord], renaming: Renaming) -> Document:
+        record = stored.value
+        actions = (action._replace(delegate=renaming.host(action.delegate)) for action in record.actions)
+        kept = (path for path in record.command_paths if renaming.keeps(record.stack, path.machine))
+        paths = (path._replace(machine=renaming.host(path.machine)) for path in kept)
+        return stored.changed_to(record._replace(actions=tuple(actions), command_paths=tuple(paths)))
+
+
+HOST = _HostKind(HOST_KIND, Naming.STACK_AND_HOST)
 
 
 class Edit(NamedTuple):
@@ -164,7 +175,7 @@ def no_longer_rebuilt(hosts: Collection[str] | None) -> Edit:
 
 def read_records(ledger: Ledger, stack: str | None) -> list[HostRecord]:
     """Return the records of `stack`, or of all stacks."""
-    return list(map(HostRecord.of, _documents(ledger, stack)))
+    return [stored.value for stored in _stored_records(ledger, stack)]
 
 
 def records_by_host(ledger: Ledger, stack: str) -> dict[str, HostRecord]:
@@ -172,31 +183,27 @@ def records_by_host(ledger: Ledger, stack: str) -> dict[str, HostRecord]:
     return {record.host: record for record in read_records(ledger, stack)}
 
 
-def record_name(stack: str, host: str) -> str:
-    """Return the name of the document that has the record of `host` in `stack`."""
-    return dumps([stack, host])
-
-
 def edit_records(ledger: Ledger, stack: str, *edits: Edit) -> None:
     """Make `edits` to the records of `stack`, in one transaction. Raises LedgerError."""
 
     def build_transaction() -> Transaction:
-        documents = {document.name: document for document in _documents(ledger, stack)}
+        stored = {each.name: each for each in _stored_records(ledger, stack)}
         records: dict[str, HostRecord] = {}
         for hosts, change in edits:
-            names = list(documents) if hosts is None else [record_name(stack, host) for host in hosts]
+            names = list(stored) if hosts is None else [stack_and_host(stack, host) for host in hosts]
             for name in names:
-                document = documents.setdefault(name, Document(HOST, name))
-                records[name] = change(records.get(name) or HostRecord.of(document))
+                if name not in stored:
+                    stored[name] = Stored(HOST, ledger, Document(HOST.stored_as, name))
+                records[name] = change(records.get(name) or stored[name].value)
         transaction = Transaction()
         for name, record in records.items():
-            transaction.store(documents[name], record.body)
+            transaction.store(stored[name].document, HOST.encode(record, ledger))
         return transaction
 
     if any(edit.hosts is None or edit.hosts for edit in edits):
         update(ledger, build_transaction)
 
 
-def _documents(ledger: Ledger, stack: str | None) -> list[Document]:
-    start = record_name(stack, "").removesuffix('"]') if stack else ""  # such as `["site.yml","`
-    return ledger.documents(HOST, start)
+def _stored_records(ledger: Ledger, stack: str | None) -> list[Stored[HostRecord]]:
+    start = stack_and_host(stack, "").removesuffix('"]') if stack else ""  # such as `["site.yml","`
+    return HOST.all_stored(ledger, start)
