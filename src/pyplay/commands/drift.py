@@ -9,9 +9,9 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
 from pyplay.ledger.kinds.host_record import edit_records
+from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.ledger.lock_names import conflicting_locks, scope_lock
 from pyplay.ledger.locks import describe, locks_of_others
 from pyplay.ledger.model import CONTROLLER
@@ -38,7 +38,7 @@ def masked_drift(project: Project, *, accepted: Sequence[str] | None, diffs: boo
     with closing(open_ledger(project)) as ledger:
         project.check_limit()
         stack = stack_of(project) if project.request.playbooks else project.request.stack
-        hosts = {*select_names(project.inventory, ["all", CONTROLLER], limit=project.options.limit)}
+        hosts = set(select_names(project.inventory, ["all", CONTROLLER], limit=project.options.limit))
         resolve_intents(project, ledger, hosts)
         check = DriftCheck(project, ledger, stack, hosts, is_given_up)
         if check.is_empty:
@@ -80,7 +80,7 @@ def check_drift_again(project: Project, console: Console, ledger: Ledger, stack:
             history().add_finding(finding)
 
 
-def owners_of_stacks(project: Project) -> dict[str, list[str]]:
+def owners_of_stacks(project: Project) -> dict[str, Sequence[str]]:
     """Return by stack the projects that have applied it. Raises AuthorError."""
     with closing(open_ledger(project)) as ledger:
-        return {document.name: document.body for document in ledger.documents(PROJECTS)}
+        return PROJECTS.read_all(ledger)

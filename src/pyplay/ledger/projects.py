@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.ledger.documents import PROJECTS, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.intent import all_intents
+from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.ledger.model import Transaction
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
 
     A stack counts as unused if it has no resources and no apply is about to create any.
     """
-    return _if_in_use(ledger, stack, ledger.document(PROJECTS, stack).body or ())
+    return _if_in_use(ledger, stack, PROJECTS.read(ledger, stack))
 
 
 def _if_in_use(ledger: Ledger, stack: str, projects: Sequence[str]) -> Sequence[str]:
@@ -46,7 +46,7 @@ def _if_in_use(ledger: Ledger, stack: str, projects: Sequence[str]) -> Sequence[
 
 def other_projects(ledger: Ledger, stack: str, project: str) -> Sequence[str]:
     """Return the projects that use `stack`. If `project` is one of them, return nothing instead."""
-    projects: Sequence[str] = ledger.document(PROJECTS, stack).body or ()
+    projects = PROJECTS.read(ledger, stack)
     return () if project in projects else _if_in_use(ledger, stack, projects)
 
 
@@ -75,8 +75,8 @@ def move_projects(ledger: Ledger, old: str, new: str) -> None:
 
 
 def _addition(ledger: Ledger, stack: str, projects: Sequence[str]) -> Transaction:
-    document = ledger.document(PROJECTS, stack)
-    if set(projects) <= set(document.body or ()):
+    stored = PROJECTS.stored(ledger, stack)
+    if set(projects) <= set(stored.value):
         return Transaction()
-    names = list(dict.fromkeys((*_if_in_use(ledger, stack, document.body or ()), *projects)))
-    return Transaction(put=[replace(document, body=names[-_MAX_PROJECTS:])])
+    names = list(dict.fromkeys((*_if_in_use(ledger, stack, stored.value), *projects)))
+    return Transaction(put=[stored.with_value(names[-_MAX_PROJECTS:])])

@@ -13,8 +13,8 @@ import json
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.documents import PROJECTS, update
 from pyplay.ledger.errors import ConflictError, LedgerError
+from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Document, Transaction
@@ -109,17 +109,12 @@ class RolloutStore:
 
     def other_project(self, project: str) -> str | None:
         """Return the project that has a playset of this name with applications, unless that is `project`."""
-        projects = self._ledger.document(PROJECTS, lock_name(self._name)).body
+        projects = PROJECTS.read(self._ledger, lock_name(self._name))
         return projects[0] if projects and project not in projects and self.read().members else None
 
     def record_project(self, project: str) -> None:
         """Record that the playset belongs to `project`."""
-
-        def batch() -> Transaction:
-            document = self._ledger.document(PROJECTS, lock_name(self._name))
-            return Transaction() if document.body == [project] else Transaction(put=[replace(document, body=[project])])
-
-        update(self._ledger, batch)
+        PROJECTS.edit(self._ledger, lock_name(self._name), lambda _: [project])
 
     def adopt(self, name: str) -> None:
         """Let this playset use the application name `name`, removing it from the playset that owns it now."""

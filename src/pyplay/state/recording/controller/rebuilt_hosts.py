@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.history.findings import DRIFT, Finding
-from pyplay.ledger.documents import PROJECTS
 from pyplay.ledger.kinds.host_record import edit_records, no_longer_rebuilt, read_records
+from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.run.stack_names import playbooks_of_stack
 
 if TYPE_CHECKING:
@@ -26,5 +26,5 @@ def findings_of_rebuilt(project: Project, ledger: Ledger, stack: str, hosts: Col
     for record in read_records(ledger, None):
         other, host = record.stack, record.host
         if record.rebuilt_since and host in hosts and other != stack:
-            for playbook in playbooks_of_stack(project, other, ledger.document(PROJECTS, other).body or ()):
+            for playbook in playbooks_of_stack(project, other, PROJECTS.read(ledger, other)):
                 yield Finding(*playbook, host, str(project.identities.of(host)), DRIFT, "replaced", 0)
