@@ -15,15 +15,13 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source import inputs
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import SOURCES, update
+from pyplay.ledger.kinds.sources import SOURCES
 from pyplay.ledger.location import root_of
-from pyplay.ledger.model import Transaction
 from pyplay.ledger.runs import read_runs
 from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.state.recording.controller.opening import project_of
@@ -61,13 +59,7 @@ def sources_digest(sources: Sequence[str]) -> str:
 
 def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
     """Store `sources` under their digest. Raises LedgerError."""
-
-    def transaction() -> Transaction:
-        document = ledger.document(SOURCES, sources_digest(sources))
-        is_stored = bool(document.version)
-        return Transaction(put=[] if is_stored else [replace(document, body=list(sources))])
-
-    update(ledger, transaction)
+    SOURCES.edit(ledger, sources_digest(sources), lambda _: list(sources))
 
 
 def lost_sources(
@@ -121,7 +113,7 @@ def _sources_of_last_applies(ledger: Ledger, stack: str, owner: str, named: Abst
     That apply counts, too. A later one may have been for another playbook or environment, and so says nothing about
     whether a source is still wanted.
     """
-    by_digest = {document.name: set[str](document.body or ()) for document in ledger.documents(SOURCES)}
+    by_digest = {digest: set(names) for digest, names in SOURCES.read_all(ledger).items()}
     sources: set[str] = set()
     for run in reversed(read_runs(ledger)):
         if run.reverts or not (run.stack == stack or run.project == owner):
@@ -146,7 +138,7 @@ def missing_sources(project: Project, ledger: Ledger, digest: str, was_deleted: 
             return f"the inventory source {Path(source).name} {problem}"
     if not digest:  # the sources were not recorded
         return ""
-    recorded = set[str](ledger.document(SOURCES, digest).body or ())
+    recorded = set(SOURCES.read(ledger, digest))
     unused = recorded.difference(sources_of(project))
     missing = sorted(source for source in unused if not was_deleted(source))
     return f"the earlier apply used the inventory source {missing[0]}, which is now unused or empty" if missing else ""
