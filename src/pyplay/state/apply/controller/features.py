@@ -6,10 +6,10 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.user import who_am_i
-from pyplay.ledger.documents import APPLIED, update
+from pyplay.ledger.kinds.applied import APPLIED, AppliedPlan
 from pyplay.ledger.kinds.host_record import edit_records, no_longer_rebuilt
 from pyplay.ledger.locks import now
-from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.model import Transaction
 from pyplay.state.apply.controller.progress import ApplyFeature
 from pyplay.state.recording.controller.applied_actions import AppliedActions
 from pyplay.state.recording.controller.command_files import CommandFiles
@@ -56,8 +56,9 @@ class SavedPlan(ApplyFeature):
     def begin(self) -> None:
         recording = self.recording
         if recording.fingerprint:  # the write fails if another run has marked the plan meanwhile
-            body = {"run": recording.run, "who": who_am_i(), "began": now()}
-            recording.ledger.write(Transaction(put=[Document(APPLIED, recording.fingerprint, body)], durable=True))
+            applied = AppliedPlan(run=recording.run, who=who_am_i(), began=now())
+            mark = APPLIED.new(recording.ledger, recording.fingerprint, applied)
+            recording.ledger.write(Transaction(put=[mark], durable=True))
 
     def tasks_aborted(self) -> None:
         self._release_if_unchanged()
@@ -70,7 +71,7 @@ class SavedPlan(ApplyFeature):
     def _release_if_unchanged(self) -> None:
         ledger, fingerprint = self.recording.ledger, self.recording.fingerprint
         if fingerprint and not self.apply.observer.may_have_acted:
-            update(ledger, lambda: Transaction(remove=[ledger.document(APPLIED, fingerprint)]))
+            APPLIED.edit(ledger, fingerprint, lambda _: None)
 
 
 class Triggers(ApplyFeature):

@@ -15,8 +15,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.ledger import machines
-from pyplay.ledger.documents import APPLIED, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import StaleError
+from pyplay.ledger.kinds.applied import APPLIED
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.lock_names import resource_lock, scope_lock
 from pyplay.ledger.machine_records import recording_transaction
@@ -194,8 +195,8 @@ def _why_stale(project: Project, plan: Plan, ledger: Ledger, changes: LastChange
     reasons = reasons or list(chain(outdated_removals(plan, ledger), changes.stale_reasons()))
     if fingerprint and plan.ledger is not None:
         reasons = reasons or list(_replaced_machines(plan.ledger, ledger))
-    if fingerprint and (applied := ledger.document(APPLIED, fingerprint).body):
-        return ["it was already applied, in run {run} by {who} at {began}".format_map(applied)]
+    if fingerprint and (applied := APPLIED.read(ledger, fingerprint)):
+        return [f"it was already applied, in run {applied['run']} by {applied['who']} at {applied['began']}"]
     return reasons
 
 
