@@ -14,17 +14,15 @@ from contextlib import ExitStack
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.project_roots import project_name
 from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
-from pyplay.ledger.documents import KEY, update
 from pyplay.ledger.errors import LedgerError, rekeyed_error
+from pyplay.ledger.kinds.key import KEY
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
 from pyplay.ledger.locks import Locks
-from pyplay.ledger.model import Transaction
 from pyplay.ledger.projects import check_project
 from pyplay.ledger.store.sql import Ledger, connect
 from pyplay.report.shown import printable
@@ -170,13 +168,13 @@ def key_problem(ledger: Ledger) -> Diagnostic | None:
 def check_recorded_key(ledger: Ledger) -> None:
     """Like `check_key`, also for a workspace without entries, which may still have a history."""
     check_key(ledger)
-    if ledger.document(KEY, "").body not in (None, _key_digest(ledger)):
+    if KEY.read(ledger, "") not in (None, _key_digest(ledger)):
         raise LedgerError([_other_key(ledger)])
 
 
 def has_recorded_key(ledger: Ledger) -> bool:
     """Whether the workspace has recorded the key that `ledger` was opened with, and has not replaced it."""
-    return not ledger.codec.key.replacement and ledger.document(KEY, "").body == _key_digest(ledger)
+    return not ledger.codec.key.replacement and KEY.read(ledger, "") == _key_digest(ledger)
 
 
 def _other_key(ledger: Ledger) -> Diagnostic:
@@ -191,7 +189,7 @@ def _other_key(ledger: Ledger) -> Diagnostic:
 def _has_right_key(ledger: Ledger) -> bool:
     if not (scopes := ledger.scopes()):  # any key will do for an empty workspace
         return True
-    if (recorded := ledger.document(KEY, "").body) is not None:
+    if (recorded := KEY.read(ledger, "")) is not None:
         return recorded == _key_digest(ledger)
     # Before schema 3, the key was not recorded. One that decrypts any of the data kept for undoing has been in use.
     digests = (entry.kept for scope in scopes for entry in ledger.entries(scope).values() if entry.kept)
@@ -203,13 +201,7 @@ def record_key(ledger: Ledger) -> None:
     """Make the key that `ledger` was opened with the key of its workspace. Raises LedgerError."""
     if replacement := ledger.codec.key.replacement:
         raise rekeyed_error(ledger.workspace, replacement)
-
-    def transaction() -> Transaction:
-        document = ledger.document(KEY, "")
-        digest = _key_digest(ledger)
-        return Transaction(put=[] if document.body == digest else [replace(document, body=digest)])
-
-    update(ledger, transaction)
+    KEY.edit(ledger, "", lambda _: _key_digest(ledger))
 
 
 def _key_digest(ledger: Ledger) -> str:
