@@ -14,8 +14,9 @@ from pyplay.base.dataclass import replace
 from pyplay.base.reencryption import Reencryption
 from pyplay.base.user import who_am_i
 from pyplay.ledger.codec import RowCodec, is_arguments, split_content
-from pyplay.ledger.documents import REKEYED, SECRETS
+from pyplay.ledger.documents import SECRETS
 from pyplay.ledger.kinds.intent import INTENT, page_digests
+from pyplay.ledger.kinds.rekeyed import REKEYED
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.old_secrets import fingerprints_in
@@ -42,8 +43,8 @@ def rekey(ledger: Ledger, new_key: LedgerKey) -> int:
 def _record_replacement(ledger: Ledger, new_key: LedgerKey) -> None:
     old_key = ledger.codec.key
     transaction = Transaction()
-    transaction.store(ledger.document(REKEYED, old_key.cipher_key.fingerprint), {"replaced": now(), "who": who_am_i()})
-    transaction.store(ledger.document(REKEYED, new_key.cipher_key.fingerprint), old_key.record_for(new_key))
+    REKEYED.stored(ledger, old_key.cipher_key.fingerprint).write({"replaced": now(), "who": who_am_i()}, transaction)
+    REKEYED.stored(ledger, new_key.cipher_key.fingerprint).write(old_key.record_for(new_key), transaction)
     secrets = ledger.document(SECRETS, SECRETS)
     if fingerprints := fingerprints_in(ledger.codec, secrets):
         transaction.put.append(replace(secrets, body=ledger.codec.encrypt(fingerprints)))
