@@ -14,9 +14,10 @@ from secret_site import SecretSite
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
-from pyplay.ledger.documents import SECRETS, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.intent import INTENT
+from pyplay.ledger.kinds.secrets import SECRETS, SECRETS_NAME
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.old_secrets import OldSecrets, adding_secrets
@@ -70,7 +71,7 @@ def test_each_new_key_reads_everything_and_the_old_ones_nothing(ledger, with_key
         assert contents(pickle.loads(pickle.dumps(rekeyed))) == before
         assert ciphertexts_in(with_key(old)) == set()
     rekeyed.write(Transaction(put=adding_secrets(rekeyed, ["a new secret"])))
-    assert isinstance(rekeyed.document(SECRETS, SECRETS).body, str)
+    assert isinstance(rekeyed.document(SECRETS.stored_as, SECRETS_NAME).body, str)
     assert len(list(OldSecrets(rekeyed).found_in("an old secret, a new secret"))) == 2
 
 

@@ -4,8 +4,6 @@ A command may write a secret anywhere, and the vault may have dropped it by the 
 ledger has a fingerprint of each secret that a run has known, in the form `HINT LENGTH DIGEST`. DIGEST is a keyed digest
 of the whole secret. HINT is a very short one of its first characters. To search a text, the hint is computed at each
 position, and whole digests are compared only where it matches.
-
-After a rekey, the list is encrypted, because the holders of the old key could test guesses against it.
 """
 
 from __future__ import annotations
@@ -13,9 +11,7 @@ from __future__ import annotations
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import is_list
-from pyplay.ledger.documents import SECRETS
+from pyplay.ledger.kinds.secrets import SECRETS, SECRETS_NAME
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -42,26 +38,18 @@ def _fingerprint(codec: RowCodec, text: str) -> str:
     return f"{_hint(codec, text)} {len(text)} {_digest(codec, text)}"
 
 
-def fingerprints_in(codec: RowCodec, document: Document) -> list[str]:
-    """Return the fingerprints in the `SECRETS` document. It has none if it was encrypted with another key."""
-    body = codec.decrypt(document.body) if isinstance(document.body, str) else document.body
-    return list(body) if is_list(body) else []
-
-
 def adding_secrets(ledger: Ledger, secrets: Iterable[str]) -> list[Document]:
     """Return the document with the fingerprints of `secrets` added, unless it has them all."""
     texts = [text for text in secrets if _MIN_LENGTH <= len(text) <= _MAX_LENGTH][-_MAX_FINGERPRINTS:]
     if not texts:
         return []
-    document = ledger.document(SECRETS, SECRETS)
-    known = fingerprints_in(ledger.codec, document)
-    known_set = set(known)
+    stored = SECRETS.stored(ledger, SECRETS_NAME)
+    known = set(stored.value)
     fingerprints = dict.fromkeys(_fingerprint(ledger.codec, text) for text in texts)
-    new = [fingerprint for fingerprint in fingerprints if fingerprint not in known_set]
+    new = [fingerprint for fingerprint in fingerprints if fingerprint not in known]
     if not new:
         return []
-    body = [*known, *new][-_MAX_FINGERPRINTS:]
-    return [replace(document, body=ledger.codec.encrypt(body) if ledger.codec.key.has_inherited else body)]
+    return [stored.with_value([*stored.value, *new][-_MAX_FINGERPRINTS:])]
 
 
 class OldSecrets:
@@ -70,7 +58,7 @@ class OldSecrets:
     def __init__(self, ledger: Ledger) -> None:
         self._codec = ledger.codec
         self._digests: dict[str, dict[int, set[str]]] = {}  # by hint, then by length
-        for hint, length, digest in map(str.split, fingerprints_in(ledger.codec, ledger.document(SECRETS, SECRETS))):
+        for hint, length, digest in map(str.split, SECRETS.read(ledger, SECRETS_NAME)):
             self._digests.setdefault(hint, {}).setdefault(int(length), set()).add(digest)
 
     def occur_in(self, text: str) -> bool:

@@ -10,16 +10,14 @@ from __future__ import annotations
 import zlib
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.base.reencryption import Reencryption
 from pyplay.base.user import who_am_i
 from pyplay.ledger.codec import RowCodec, is_arguments, split_content
-from pyplay.ledger.documents import SECRETS
 from pyplay.ledger.kinds.intent import INTENT, page_digests
 from pyplay.ledger.kinds.rekeyed import REKEYED
+from pyplay.ledger.kinds.secrets import SECRETS, SECRETS_NAME
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.old_secrets import fingerprints_in
 from pyplay.ledger.store.database import Statement
 from pyplay.ledger.store.dump import TABLES, row_batches
 
@@ -45,9 +43,9 @@ def _record_replacement(ledger: Ledger, new_key: LedgerKey) -> None:
     transaction = Transaction()
     REKEYED.stored(ledger, old_key.cipher_key.fingerprint).write({"replaced": now(), "who": who_am_i()}, transaction)
     REKEYED.stored(ledger, new_key.cipher_key.fingerprint).write(old_key.record_for(new_key), transaction)
-    secrets = ledger.document(SECRETS, SECRETS)
-    if fingerprints := fingerprints_in(ledger.codec, secrets):
-        transaction.put.append(replace(secrets, body=ledger.codec.encrypt(fingerprints)))
+    secrets = SECRETS.stored(ledger, SECRETS_NAME)
+    if secrets.value:
+        transaction.store(secrets.document, ledger.codec.encrypt(secrets.value))
     ledger.write_within(transaction)
 
 
