@@ -15,7 +15,7 @@ import pytest
 from playset_site import INVENTORY, answering, numbered, read_until
 from postgres import server
 
-from pyplay.ledger.documents import REVISION
+from pyplay.ledger.kinds.revision import REVISION
 from pyplay.ledger.revisions import load_revision
 
 RINGS = {"rolling": [{"match": {"n": 1}}, {"match": {"n": 2}}], "deletion_order": "reverse"}
@@ -74,7 +74,7 @@ def test_the_ledger_has_only_the_ignored_files_that_an_apply_has_read(site):
     site.write({"app/read.key": "second"})
     site.run("playset sync")
     with patch.dict(os.environ, site.environ), site.open() as project:
-        revisions = [load_revision(project.ledger, each.name) for each in project.ledger.documents(REVISION)]
+        revisions = [load_revision(project.ledger, each.name) for each in project.ledger.documents(REVISION.stored_as)]
     stored = {content for revision in revisions for content in revision.contents.values()}
     assert stored - {Path("app/site.yml").read_bytes()} == {b"first", b"second"}
     site.run("ledger rekey --new-key-file new-key")

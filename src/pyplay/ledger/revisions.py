@@ -11,10 +11,10 @@ from __future__ import annotations
 
 import hashlib
 import json
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.dataclass import replace
-from pyplay.ledger.documents import REVISION, update
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.revision import REVISION, RevisionBlobs
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import in_groups
 
@@ -43,7 +43,7 @@ def playset_revision(directory: PurePath) -> str:
 
 def has_revision(ledger: Ledger, name: str) -> bool:
     """Whether the revision `name` is stored."""
-    return ledger.document(REVISION, name).body is not None
+    return REVISION.stored(ledger, name).exists
 
 
 def save_revision(ledger: Ledger, name: str, manifest: str, files: Mapping[str, bytes]) -> None:
@@ -65,19 +65,20 @@ def _put(ledger: Ledger, name: str, contents: Mapping[str, bytes], index_name: s
     """With an `index_name`, create the revision. Without one, add those `contents` to it that it lacks."""
 
     def transaction() -> Transaction:
-        document = ledger.document(REVISION, name)
-        if bool(document.body) == bool(index_name):  # another process has been faster, or the revision has expired
+        stored = REVISION.stored(ledger, name)
+        if stored.exists == bool(index_name):  # another process has been faster, or the revision has expired
             return Transaction()
-        body: dict[str, Any] = document.body or {"index": index_name, "blobs": []}
-        if not (new := contents.keys() - body["blobs"]):
+        old = stored.value
+        if not (new := contents.keys() - old.blobs):
             return Transaction()
         # Most files are stored already. If a revision that has them expires meanwhile, the write is repeated.
-        sharing = [other for other in ledger.documents(REVISION) if not new.isdisjoint(other.body["blobs"])]
-        stored = {blob for other in sharing for blob in other.body["blobs"]}
-        blobs = {blob: ledger.codec.content(contents[blob])[1] for blob in new - stored}
+        sharing = [other for other in REVISION.all_stored(ledger) if not new.isdisjoint(other.value.blobs)]
+        shared = {blob for other in sharing for blob in other.value.blobs}
+        blobs = {blob: ledger.codec.content(contents[blob])[1] for blob in new - shared}
         sizes = {blob: len(contents[blob]) for blob in new if len(contents[blob]) > _LARGE_BYTES}
-        body = {**body, "blobs": sorted({*body["blobs"], *new}), "sizes": body.get("sizes", {}) | sizes}
-        return Transaction(put=[replace(document, body=body)], blobs=blobs, unchanged=sharing)
+        revision = RevisionBlobs(index_name or old.index_blob, sorted({*old.blobs, *new}), {**old.sizes, **sizes})
+        unchanged = [other.document for other in sharing]
+        return Transaction(put=[stored.with_value(revision)], blobs=blobs, unchanged=unchanged)
 
     update(ledger, transaction)
 
@@ -87,12 +88,12 @@ def load_revision(ledger: Ledger, name: str, only: str = "") -> StoredRevision |
 
     If it has files whose names start with `only`, no others are read.
     """
-    body = ledger.document(REVISION, name).body
-    if body is None or (index := ledger.content(body["index"])) is None:
+    stored = REVISION.stored(ledger, name)
+    if not stored.exists or (index := ledger.content(stored.value.index_blob)) is None:
         return None
     manifest, names = json.loads(index)
     selected = {path: blob for path, blob in names.items() if only and path.startswith(only)}
-    needed = set(selected.values()) or set(body["blobs"]) - {body["index"]}
+    needed = set(selected.values()) or set(stored.value.blobs) - {stored.value.index_blob}
     blobs = (blob for group in in_groups(needed) for blob in ledger.blobs(group).items())
     contents = {key: content for key, blob in blobs if (content := ledger.codec.read_content(blob)) is not None}
     if len(contents) < len(needed):
@@ -103,10 +104,10 @@ def load_revision(ledger: Ledger, name: str, only: str = "") -> StoredRevision |
 
 def added_sizes(ledger: Ledger, names: Sequence[str]) -> Iterator[int]:
     """Yield for each revision the bytes of its large files, without those that a revision earlier in `names` has."""
-    stored = {document.name: document.body.get("sizes", {}) for document in ledger.documents(REVISION)}
+    stored = {name: revision.sizes for name, revision in REVISION.read_all(ledger).items()}
     counted: set[str] = set()
     for name in names:
-        sizes: Mapping[str, int] = stored.get(name, {})
+        sizes = stored.get(name, {})
         yield sum(sizes[blob] for blob in sizes.keys() - counted)
         counted.update(sizes)
 
@@ -116,12 +117,12 @@ def drop_revisions(ledger: Ledger, names: Collection[str]) -> None:
 
     def delete() -> None:
         with ledger.database.transaction(ledger.workspace):  # no writer may come between the search and the deletion
-            documents = ledger.documents(REVISION)
-            dropped = [document for document in documents if document.name in names]
-            used = {blob for each in documents if each.name not in names for blob in each.body["blobs"]}
-            unused = sorted({blob for each in dropped for blob in each.body["blobs"]} - used)
+            revisions = REVISION.all_stored(ledger)
+            dropped = [each for each in revisions if each.name in names]
+            used = {blob for each in revisions if each.name not in names for blob in each.value.blobs}
+            unused = sorted({blob for each in dropped for blob in each.value.blobs} - used)
             if dropped:
-                ledger.write_within(Transaction(remove=[*dropped], removed_blobs=unused))
+                ledger.write_within(Transaction(remove=[each.document for each in dropped], removed_blobs=unused))
 
     if names:
         ledger.database.repeating(delete)

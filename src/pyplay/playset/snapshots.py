@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.lfs import find_pointer
 from pyplay.base.source.git import ignored_files
-from pyplay.ledger.documents import REVISION
+from pyplay.ledger.kinds.revision import REVISION
 from pyplay.ledger.revisions import drop_revisions, load_revision, playset_revision, save_revision
 from pyplay.playset.commit_files import CommitFiles
 from pyplay.playset.definition.model import DAY
@@ -136,7 +136,7 @@ class Snapshots:
             app.snapshot: app for m in members for app in (m.desired, m.live, m.fallback) if app and not app.commit
         }
         prefix = self._name_of("*").removesuffix("*")
-        stored = {document.name for document in self._ledger.documents(REVISION, prefix)}
+        stored = set(REVISION.names(self._ledger, prefix))
         for snapshot, application in local.items():
             root = self._directory / snapshot
             if snapshot and self._name_of(snapshot) not in stored and root.is_dir():

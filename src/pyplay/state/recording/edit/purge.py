@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.ledger.documents import MOVES, REVISION
+from pyplay.ledger.documents import MOVES
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
+from pyplay.ledger.kinds.revision import REVISION
 from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.revisions import drop_revisions
 from pyplay.ledger.runs import RunRecord, read_runs
@@ -90,7 +91,7 @@ class Purge:
     def __init__(self, ledger: Ledger, names: Sequence[str], keep: int, stack: str | None) -> None:
         self._ledger = ledger
         self._with_records = runs_with_records(ledger)
-        self._stored = {document.name for document in ledger.documents(REVISION)}
+        self._stored = set(REVISION.names(ledger))
         renamings = ledger.documents(MOVES)
         self._stacks: defaultdict[str, list[RunRecord]] = defaultdict(list)
         for run in read_runs(ledger):
