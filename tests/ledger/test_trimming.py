@@ -10,9 +10,10 @@ from ledger_rows import FILE, ledger_at, report
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
-from pyplay.ledger.documents import MOVES, RUN, new_run
+from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.drift import text_blob
 from pyplay.ledger.kinds.intent import INTENT
+from pyplay.ledger.kinds.moves import MOVES
 from pyplay.ledger.model import Document, Holder, Transaction
 from pyplay.ledger.resources.kept import with_texts
 from pyplay.ledger.resources.model import text_digest
@@ -56,7 +57,9 @@ def test_only_the_newest_runs_with_changes_of_the_stack_are_kept(ledger):
     record(ledger, [2, 3, 4])
     record(ledger, [7, 8, 9], FILE._replace(scope="web2"), "other.yml")
     ledger.write(
-        Transaction(put=[new_run(STACK, "apply", "run5"), Document(MOVES, "run1a", [["stack", "old.yml", STACK]])])
+        Transaction(
+            put=[new_run(STACK, "apply", "run5"), Document(MOVES.stored_as, "run1a", [["stack", "old.yml", STACK]])]
+        )
     )
     trim(ledger, STACK, 0)
     assert trimmed(ledger) == []

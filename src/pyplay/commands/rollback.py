@@ -24,10 +24,10 @@ from pyplay.commands.rollback_logins import LOGIN_OPTIONS, LOGIN_SETTINGS, Login
 from pyplay.commands.rollback_subject import find_subject, no_revision
 from pyplay.commands.rollback_vaults import with_todays_vaults
 from pyplay.language.inventory.patterns import HostNames, select_names
+from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.revisions import load_revision
-from pyplay.ledger.runs import moves_since
 from pyplay.ledger.store.sql import connect
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.console import write_err

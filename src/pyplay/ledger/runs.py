@@ -6,10 +6,9 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.ledger.documents import MOVES, RUN, update
+from pyplay.ledger.documents import RUN, update
 from pyplay.ledger.locks import locks_of_others, process_name
 from pyplay.ledger.model import Holder, Transaction
-from pyplay.ledger.moves import Move
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -160,8 +159,3 @@ def amended(ledger: Ledger, name: str, **fields: Any) -> Document:
 def amend(ledger: Ledger, name: str, **fields: Any) -> None:
     """Write the `amended` document. Raises LedgerError."""
     update(ledger, lambda: Transaction(put=[amended(ledger, name, **fields)]))
-
-
-def moves_since(ledger: Ledger, name: str) -> list[Move]:
-    """Return what has been renamed since the run `name`."""
-    return [Move(*move) for later in ledger.documents(MOVES) if later.name > name for move in later.body]

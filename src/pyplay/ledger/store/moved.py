@@ -12,10 +12,11 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.state import timed_name
 from pyplay.language.playbook.addresses import spellings, with_hidden_keys
-from pyplay.ledger.documents import MOVES, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.host_data import KINDS, Renaming
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.moves import MOVES
 from pyplay.ledger.machines import is_proven, renamed
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
@@ -143,7 +144,7 @@ class MovedLedger(Ledger):
         self._moves_stored = True
         if self.serial() == serial:
             return False
-        self._stored.write(Transaction(put=[Document(MOVES, timed_name(), [list(move) for move in self._moves])]))
+        self._stored.write(Transaction(put=[MOVES.new(self._stored, timed_name(), self._moves)]))
         return True
 
     def _transaction_for(self, scope: str) -> Transaction:

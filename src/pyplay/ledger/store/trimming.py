@@ -21,9 +21,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import is_arguments
-from pyplay.ledger.documents import MOVES
 from pyplay.ledger.drift import text_blob
 from pyplay.ledger.kinds.intent import INTENT
+from pyplay.ledger.kinds.moves import MOVES, moves_after
 from pyplay.ledger.locks import locks_of_others
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import Move, apply_moves
@@ -33,9 +33,8 @@ from pyplay.ledger.runs import RunRecord, amended, read_runs
 from pyplay.ledger.store.database import ROWS, Statement
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
+    from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
 
 _NAME_LENGTH = 32  # the hex digits of the digest that names a blob
@@ -109,7 +108,7 @@ def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[RunRecord]:
     with_records = runs_with_records(ledger)
     if len(with_records) <= keep or _is_locked_by_others(ledger, stack):
         return []
-    renamings = ledger.documents(MOVES)
+    renamings = MOVES.read_all(ledger)
     runs = [run for run in read_runs(ledger) if run.name in with_records and present_stack(run, renamings) == stack]
     # Runs that have only actions are counted apart, or a nightly command would displace all that can be undone.
     with_changes = [run for run in runs if run.may_have_changed]
@@ -117,13 +116,9 @@ def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[RunRecord]:
     return with_changes[:-keep] + with_only_actions[:-keep]
 
 
-def present_stack(run: RunRecord, renamings: Iterable[Document]) -> str:
+def present_stack(run: RunRecord, renamings: Mapping[str, Sequence[Move]]) -> str:
     """Return the name that the stack of `run` has now."""
-    moves: list[Move] = []
-    for renaming in renamings:
-        if renaming.name > run.name:  # both names sort by time
-            moves += [Move(*fields) for fields in renaming.body]
-    return apply_moves(run.stack, "stack", moves)
+    return apply_moves(run.stack, "stack", moves_after(renamings, run.name))
 
 
 def _is_locked_by_others(ledger: Ledger, stack: str) -> bool:

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.codec import dumps
+from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.resources.kept import INTERIM
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change
-from pyplay.ledger.runs import moves_since
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

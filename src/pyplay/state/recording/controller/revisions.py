@@ -10,7 +10,7 @@ from itertools import accumulate, islice
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger.documents import MOVES
+from pyplay.ledger.kinds.moves import MOVES, moves_after
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.revisions import added_sizes, drop_revisions
 from pyplay.ledger.runs import RunRecord, read_runs
@@ -28,11 +28,11 @@ _MAX_OLDER_BYTES = 100 << 20  # for the files that only the older revisions have
 
 def runs_by_stack(ledger: Ledger) -> dict[str, list[RunRecord]]:
     """Return the runs that have recorded their changes, oldest first, with the names that stacks and hosts have now."""
-    renamings = ledger.documents(MOVES)
+    renamings = MOVES.read_all(ledger)
     stacks: dict[str, list[RunRecord]] = {}
     for run in read_runs(ledger):
         if run.operation in ("apply", "run") and not (run.rolls_back_to and run.undone):
-            moves = [Move(*move) for later in renamings if later.name > run.name for move in later.body]
+            moves = moves_after(renamings, run.name)
             renamed = _renamed(run, moves) if moves else run
             stacks.setdefault(renamed.stack, []).append(renamed)
     return stacks

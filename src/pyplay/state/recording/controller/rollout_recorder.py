@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
+from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.moves import apply_moves
-from pyplay.ledger.runs import amend, moves_since, read_runs
+from pyplay.ledger.runs import amend, read_runs
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.render import without_effects
 from pyplay.scheduler.rollout import Rollout

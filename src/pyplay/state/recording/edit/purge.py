@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.ledger.documents import MOVES
 from pyplay.ledger.kinds.intent import INTENT
+from pyplay.ledger.kinds.moves import MOVES
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.kinds.revision import REVISION
 from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transaction
@@ -92,7 +92,7 @@ class Purge:
         self._ledger = ledger
         self._with_records = runs_with_records(ledger)
         self._stored = set(REVISION.names(ledger))
-        renamings = ledger.documents(MOVES)
+        renamings = MOVES.read_all(ledger)
         self._stacks: defaultdict[str, list[RunRecord]] = defaultdict(list)
         for run in read_runs(ledger):
             self._stacks[present_stack(run, renamings)].append(run)

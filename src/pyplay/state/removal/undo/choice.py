@@ -8,11 +8,12 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.history.queries import later_changes
+from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.location import is_other_project, root_of
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.projects import other_projects
-from pyplay.ledger.runs import RunRecord, moves_since, read_run, read_runs
+from pyplay.ledger.runs import RunRecord, read_run, read_runs
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
