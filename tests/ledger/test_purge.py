@@ -10,9 +10,9 @@ from ledger_rows import FILE, report
 from secret_site import SITE, SecretSite
 from starts import PYPLAY
 
-from pyplay.ledger.documents import new_run
 from pyplay.ledger.kinds.baseline_files import BASELINE_FILES
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
+from pyplay.ledger.kinds.run import new_run
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.store.trimming import purge_runs
 from pyplay.ledger.writer import Writer

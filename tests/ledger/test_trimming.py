@@ -10,10 +10,10 @@ from ledger_rows import FILE, ledger_at, report
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
-from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.drift import text_blob
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.moves import MOVES
+from pyplay.ledger.kinds.run import RUN, new_run
 from pyplay.ledger.model import Document, Holder, Transaction
 from pyplay.ledger.resources.kept import with_texts
 from pyplay.ledger.resources.model import text_digest
@@ -49,7 +49,7 @@ def blob_of(ledger, version):
 
 
 def trimmed(ledger):
-    return [run.name for run in ledger.documents(RUN) if run.body.get("trimmed")]
+    return [run.name for run in ledger.documents(RUN.stored_as) if run.body.get("trimmed")]
 
 
 def test_only_the_newest_runs_with_changes_of_the_stack_are_kept(ledger):
@@ -141,7 +141,7 @@ def test_what_is_still_needed_survives_trimming(pyplay):
         pyplay.write({STACK: json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
         assert pyplay("apply", STACK, "--auto-approve", PYPLAY_UNDO_RUNS="1").code == 0
     with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
-        runs = [run.name for run in ledger.documents(RUN)]
+        runs = [run.name for run in ledger.documents(RUN.stored_as)]
         assert trimmed(ledger) == runs[:2]
     assert pyplay("undo", runs[2], "--auto-approve").code == 0
     assert file.read_text() == text(2)

@@ -14,8 +14,8 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
 from pyplay.history.queries import known_runs, later_changes
 from pyplay.history.sharing import synchronize
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import ACTION
-from pyplay.ledger.runs import read_runs
 from pyplay.resume.dry_run import Findings
 from pyplay.state.recording.controller.opening import open_ledger
 

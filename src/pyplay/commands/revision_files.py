@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.commands.rollback import revision_of
-from pyplay.ledger.runs import read_runs
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.report.shown import one_line
 from pyplay.state.plan.model.snapshot import CONTENT, LargeFile, SourceFile, records_of
 from pyplay.state.recording.controller.opening import check_key, check_workspace
@@ -16,7 +16,7 @@ from pyplay.state.recording.controller.opening import check_key, check_workspace
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.store.sql import Ledger
 
 

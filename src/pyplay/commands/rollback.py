@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Mapping, Sequence
 
     from pyplay.base.config.settings import Settings
-    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.request import Caller

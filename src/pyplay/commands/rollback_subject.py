@@ -16,8 +16,8 @@ from pyplay.base.state import state_directory
 from pyplay.history.queries import regular_changes
 from pyplay.history.sharing import synchronize
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.kinds.run import amend
 from pyplay.ledger.location import is_other_project, ledger_key, ledger_location, root_of
-from pyplay.ledger.runs import amend
 from pyplay.ledger.store.sql import connect
 from pyplay.report.shown import join_names
 from pyplay.state.recording.controller.releases import newest_release, rollback_command, runs_after
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.request import RunRequest
     from pyplay.state.recording.controller.releases import Subject

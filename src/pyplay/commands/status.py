@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.history.findings import FAILURE, RUN, SUCCESS
-from pyplay.ledger.runs import holders_of_running, read_runs
+from pyplay.ledger.kinds.run import holders_of_running, read_runs
 from pyplay.run.stack_names import playbooks_of_stack
 from pyplay.run.timeouts import without_hanging
 from pyplay.state.recording.controller.opening import open_ledger
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.history.row_states import Document
-    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 

@@ -10,11 +10,8 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.base.state import timed_name
-from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import ConflictError
-from pyplay.ledger.locks import now, process_name
-from pyplay.ledger.model import HOST_KIND, INTENT_KIND, REKEYED_KIND, Document
+from pyplay.ledger.model import HOST_KIND, INTENT_KIND, REKEYED_KIND
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -23,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 RUN = "run"
-"""One document per run. See `pyplay.ledger.runs`."""
+"""One document per run. See `pyplay.ledger.kinds.run`."""
 
 APPLIED = "applied"
 """One document per saved plan that was applied, named by its fingerprint, with the `run`, `who` and `began`."""
@@ -95,13 +92,6 @@ MOVES = "moves"
 """One document per renaming, with its moves. Its name is a `timed_name`."""
 
 _ATTEMPTS = 20
-
-
-def new_run(stack: str, operation: str, name: str = "", **more: str) -> Document:
-    """Return the document for a run that begins now. Without a `name`, it gets a new one."""
-    body = {"stack": stack, "operation": operation, "who": who_am_i(), "began": now(), **more}
-    body["process"] = process_name()
-    return Document(RUN, name or timed_name(), body)
 
 
 def update(ledger: Ledger, read_and_change: Callable[[], Transaction]) -> None:

@@ -15,7 +15,7 @@ from contextlib import closing, contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Protocol, TypedDict
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.ownership import other_owner
@@ -161,8 +161,15 @@ def _has_stack(settings: Settings, named: Named, root: Path) -> bool:
         return ledger.has_stack(_stack(settings, named, root))
 
 
-def origin_of_run(settings: Settings, named: Named) -> dict[str, str]:
-    """Return what the record of a run says about its project. Several projects may be below one local ledger."""
+class RunOrigin(TypedDict):
+    """The `project` of a run, and its `directory` within that. Several projects may be below one local ledger."""
+
+    project: str
+    directory: str
+
+
+def origin_of_run(settings: Settings, named: Named) -> RunOrigin:
+    """Return what the record of a run says about its project."""
     root = root_of(settings, named)
     return {"project": project_name(root), "directory": os.path.relpath(_own_project(named, root), root)}
 

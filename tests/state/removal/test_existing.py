@@ -13,10 +13,10 @@ import pytest
 from prunes import apply, copy, judged, write
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.kinds.run import RunRecord
 from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.resources.undo import UndoRule
-from pyplay.ledger.runs import RunRecord
 from pyplay.remote.module_utils.undo import shipped
 from pyplay.remote.module_utils.undo.context import LeftInPlace
 from pyplay.state.plan.model.removals import Disposition

@@ -27,9 +27,9 @@ from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
 from pyplay.history.queries import Document, with_run_keys
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.run import holders_of_running, read_runs
 from pyplay.ledger.locks import describe, is_dead
 from pyplay.ledger.moves import move_of
-from pyplay.ledger.runs import holders_of_running, read_runs
 from pyplay.ledger.shown import details_of, in_words, summary_of
 from pyplay.ledger.store import dump
 from pyplay.report.shown import one_line

@@ -24,12 +24,12 @@ from pyplay.ledger.codec import is_arguments
 from pyplay.ledger.drift import text_blob
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.moves import MOVES, moves_after
+from pyplay.ledger.kinds.run import RunRecord, amended, read_runs
 from pyplay.ledger.locks import locks_of_others
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.prefetch import in_groups
 from pyplay.ledger.revisions import BLOB_PREFIX
-from pyplay.ledger.runs import RunRecord, amended, read_runs
 from pyplay.ledger.store.database import ROWS, Statement
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.ledger.baselines import ACCOUNT_FILES, source_of
-from pyplay.ledger.documents import RUN
+from pyplay.ledger.kinds.run import RUN
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.inspection.findings import subject_of
 from pyplay.state.inspection.run_times import Visit
@@ -199,7 +199,7 @@ class RegularRuns:
         for visit in (*self._history.visits(moment, self._hosts), *self._core_runs):
             is_at_work = visit.kind in ("run", "resume") and visit.began <= moment <= visit.ended
             has_named = not names or any(name in visit.changed for name in names)
-            if is_at_work and has_named and not self._ledger.document(RUN, visit.id).body:
+            if is_at_work and has_named and not RUN.stored(self._ledger, visit.id).exists:
                 return visit
         return None
 

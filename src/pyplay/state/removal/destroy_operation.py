@@ -22,7 +22,7 @@ from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError, StaleError
 from pyplay.ledger.kinds.host_record import read_records
-from pyplay.ledger.runs import read_runs
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.store.trimming import trim
 from pyplay.report.shown import join_names, printable
 from pyplay.run.dependencies import analyses_of

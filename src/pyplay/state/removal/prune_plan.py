@@ -16,8 +16,8 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.runs import read_runs
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.steps import HostStatus
 from pyplay.state.plan.render.access_lines import controls_access

@@ -14,7 +14,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.ledger.runs import amend, read_run
+from pyplay.ledger.kinds.run import RUN, amend
 from pyplay.report.shown import join_names
 from pyplay.state.calls.direct_calls import OpenPlay
 from pyplay.state.inspection.observed import forget_files
@@ -249,7 +249,7 @@ def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collect
         suspects += (each.entry for each in group if not _has_changed(each, entries.get(each.key), run))
     if suspects:  # the run's record keeps them, so that a later plan which fails can name them, too
         orders = {claim.order for entry in suspects for claim in entry.claims}
-        orders.update(read_run(remover.ledger, run).suspects)
+        orders.update(RUN.read(remover.ledger, run).suspects)
         amend(remover.ledger, run, suspects=sorted(orders))
     for line in suspects_note(remover.project.request, suspects):
         remover.print_line(line)

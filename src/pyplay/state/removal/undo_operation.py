@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.history.pending_work import task_key
 from pyplay.ledger.kinds.moves import moves_since
+from pyplay.ledger.kinds.run import RunRecord, amend, holders_of_running
 from pyplay.ledger.moves import move_change
-from pyplay.ledger.runs import RunRecord, amend, holders_of_running
 from pyplay.report.shown import join_names
 from pyplay.state.lockout.login_guard import LoginGuard
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal

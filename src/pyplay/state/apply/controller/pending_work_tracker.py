@@ -36,7 +36,7 @@ from pyplay.history.pending_work import (
 )
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.model import TaskKind
-from pyplay.ledger.runs import amend
+from pyplay.ledger.kinds.run import amend
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.stack_names import playbook_name
 from pyplay.state.plan.model.steps import Verdict

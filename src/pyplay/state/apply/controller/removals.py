@@ -16,8 +16,8 @@ from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.run import amend
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.runs import amend
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.state.apply.controller.apply_observer import ApplyObserver, ReplacementProgress
 from pyplay.state.apply.controller.progress import ApplyFeature, ApplyProgress

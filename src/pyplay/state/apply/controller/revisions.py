@@ -6,8 +6,8 @@ import shlex
 from typing import TYPE_CHECKING, cast
 
 from pyplay.history.findings import ROLLBACK, Finding
+from pyplay.ledger.kinds.run import RunFields, amend
 from pyplay.ledger.revisions import add_contents, has_revision, save_revision
-from pyplay.ledger.runs import amend
 from pyplay.run.stack_names import playbook_name
 from pyplay.scheduler.bystanders import WithoutHosts
 from pyplay.state.apply.controller.progress import ApplyFeature, NewRevision
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from pyplay.language.playbook.model import Task
-    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.iterator import PlayIterator
@@ -40,19 +40,20 @@ class Revisions(ApplyFeature):
     def begin(self) -> None:
         apply, ledger, source = self.apply, self.recording.ledger, self.apply.source
         request, basis = apply.project.request, apply.plan.ledger
-        fields = {
+        fields: RunFields = {
             "selection": {name: getattr(request, name) for name in _SELECTION if getattr(request, name)} or None,
             "incomplete": sorted(apply.working),
         }
         if isinstance(source, Reverts):
             target = source.share.target
             fields["takes_back"] = [run.name for run in source.subject.taken_runs]
-            fields |= {"revision": target.revision, "commit": target.commit, "rolls_back_to": target.name}
+            fields.update(RunFields(revision=target.revision, commit=target.commit, rolls_back_to=target.name))
             amend(ledger, self.recording.run, **fields)
         elif source is not None:
             name = self._name_of(source)
             commit = basis.checkout.commit if basis and basis.checkout else ""
-            amend(ledger, self.recording.run, revision=name, commit=commit or None, **fields)
+            fields.update(RunFields(revision=name, commit=commit or None))
+            amend(ledger, self.recording.run, **fields)
             if not has_revision(ledger, name):
                 save_revision(ledger, name, *source.revision.packed())
                 expire_revisions(ledger, self.recording.stack, apply.project.settings.undo_runs)

@@ -13,7 +13,7 @@ from pyplay.base.dataclass import replace
 from pyplay.history.queries import newest_regular_or_failed
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.variables.read_watch import ALL_NAMES
-from pyplay.ledger.runs import read_runs
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.selection import Entries
 from pyplay.run.stack_names import playbook_name
 from pyplay.state.plan.model.basis import planned_hosts

@@ -16,8 +16,8 @@ from itertools import takewhile
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.kinds.last_declared import LAST_DECLARED, DeclaringRun, HostRuns
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.runs import read_runs
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator

@@ -16,10 +16,10 @@ from pyplay.history.pending_work import PendingKind, PendingWork
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.pending import PENDING, PendingValues, WorkKey
 from pyplay.ledger.kinds.renaming import stack_digest
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.locks import running_elsewhere
 from pyplay.ledger.model import Document, Holder, Transaction
 from pyplay.ledger.prefetch import prefetched
-from pyplay.ledger.runs import read_runs
 from pyplay.ledger.selection import Fetched, Selection
 from pyplay.run.pending_work.store import PendingStore
 from pyplay.run.stack_names import playbooks_of_command

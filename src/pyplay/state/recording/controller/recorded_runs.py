@@ -13,15 +13,15 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Severity
-from pyplay.ledger.documents import new_run, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.last_declared import DeclaringRun
+from pyplay.ledger.kinds.run import RunFields, amended, new_run, with_fields
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.old_secrets import adding_secrets
 from pyplay.ledger.projects import record_project
-from pyplay.ledger.runs import amended
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
 from pyplay.state.recording.controller.last_declared import ClaimId, LastDeclared
@@ -71,7 +71,7 @@ class Recording:
         self._sources = sources_of(project) if basis is None or basis.sources is None else basis.sources
         origin = origin_of_run(project.settings, project.request)
         if basis and basis.project:
-            origin = origin | {"project": basis.project}
+            origin["project"] = basis.project
         self._document = new_run(stack, operation, project.run_id, sources=sources_digest(self._sources), **origin)
         self._project = project
         self._secrets = project.secrets
@@ -120,12 +120,9 @@ class Recording:
 
         `actions` names the tasks without an undo. If the run does not end with all its results, they may have run.
         """
-        body = dict(self._document.body)
-        if names := sorted(set(map(self._secrets.mask, actions))):
-            body["open_actions"] = names
-        if loaded is not None:
-            body["loaded"] = sorted(loaded)
-        document = replace(self._document, body=body)
+        names = sorted(set(map(self._secrets.mask, actions)))
+        sorted_loaded = None if loaded is None else sorted(loaded)
+        document = with_fields(self._document, open_actions=names or None, loaded=sorted_loaded)
         update(self.ledger, lambda: Transaction(put=[document, *adding_secrets(self.ledger, self._secrets)]))
         record_sources(self.ledger, self._sources)
 
@@ -146,12 +143,13 @@ class Recording:
         With `wants_all`, the same write does what `want` does. A run without a plan knows its hosts only now.
         """
         recorder = self.recorder
-        fields = self._rollouts.fields if self._rollouts else {}
+        fields = self._rollouts.fields if self._rollouts else RunFields()
         if recorder.has_all_results:
             fields["open_actions"] = None
 
         def build_transaction() -> Transaction:  # another controller may trim the run at any time
-            ended = amended(self.ledger, self.run, ended=now(), seen=recorder.seen, changed=recorder.changed, **fields)
+            fields.update(RunFields(ended=now(), seen=recorder.seen, changed=recorder.changed))
+            ended = amended(self.ledger, self.run, **fields)
             wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
             return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
 

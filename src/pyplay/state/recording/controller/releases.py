@@ -23,8 +23,8 @@ from pyplay.state.recording.controller.rollout_recorder import unfinished_of
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
 
 

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.kinds.moves import MOVES, moves_after
+from pyplay.ledger.kinds.run import RunRecord, read_runs
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.revisions import added_sizes, drop_revisions
-from pyplay.ledger.runs import RunRecord, read_runs
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -9,8 +9,8 @@ from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.kinds.moves import moves_since
+from pyplay.ledger.kinds.run import RunFields, amend, read_runs
 from pyplay.ledger.moves import apply_moves
-from pyplay.ledger.runs import amend, read_runs
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.render import without_effects
 from pyplay.scheduler.rollout import Rollout
@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
     from pyplay.language.playbook.model import Task
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.moves import Move
-    from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer
@@ -48,7 +48,7 @@ class RolloutRecorder(ForwardingObserver):
         self._started: set[str] = set()  # the hosts that have run a task of the current play, besides gathering facts
 
     @property
-    def fields(self) -> dict[str, Any]:
+    def fields(self) -> RunFields:
         """The fields of the run's record."""
         rollouts = [_stored(replace(each, play=self._mask(each.play))) for each in self.rollouts.values()]
         unfinished = {self._mask(play): hosts for play, hosts in self._unfinished.items() if hosts}

@@ -20,9 +20,9 @@ from pyplay.base.source import inputs
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.kinds.sources import SOURCES
 from pyplay.ledger.location import root_of
-from pyplay.ledger.runs import read_runs
 from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.state.recording.controller.opening import project_of
 

@@ -11,16 +11,16 @@ from pyplay.history.pending_work import task_key
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.kinds.renewals import RENEWALS, claims_of, restricted_to
+from pyplay.ledger.kinds.run import amend, read_runs
 from pyplay.ledger.kinds.superseded import SUPERSEDED
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import apply_moves
-from pyplay.ledger.runs import amend, read_runs
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.model import Claim
-    from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
 
 

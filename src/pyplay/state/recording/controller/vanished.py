@@ -15,10 +15,10 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import Key, Ownership, Transaction
 from pyplay.ledger.prefetch import each_scope, in_groups
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.runs import read_runs
 from pyplay.ledger.selection import Entries
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.recording.controller.last_declared import LastDeclared

@@ -15,9 +15,9 @@ from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.moves import MOVES
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.kinds.revision import REVISION
+from pyplay.ledger.kinds.run import RunRecord, read_runs
 from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.revisions import drop_revisions
-from pyplay.ledger.runs import RunRecord, read_runs
 from pyplay.ledger.store.trimming import present_stack, purge_runs, runs_with_records
 from pyplay.ledger.superseded import drop_superseded
 from pyplay.report.shown import join_names

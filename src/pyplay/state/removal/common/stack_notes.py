@@ -10,8 +10,8 @@ import shlex
 from collections import Counter
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.location import is_other_project, root_of
-from pyplay.ledger.runs import read_runs
 from pyplay.state.plan.model.removals import Disposition
 from pyplay.state.recording.edit.editing import matching_entries
 from pyplay.state.removal.common.dispositions import other_claims

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.history.pending_work import PendingKind, PendingWork, load_work, task_key, unit_work
 from pyplay.ledger.claims import by_claimant
+from pyplay.ledger.kinds.run import amend
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.runs import amend
 from pyplay.state.plan.model.removals import Removal, by_scope
 from pyplay.state.plan.render.removals_document import pending_work_document
 from pyplay.state.plan.render.removals_text import pending_work_lines

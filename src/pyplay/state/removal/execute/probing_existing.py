@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.readings import FILE_ATTRIBUTES, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.runs import read_runs
 from pyplay.state.plan.model.removals import Disposition
 from pyplay.state.removal.common.dispositions import as_existing, left_in_place
 from pyplay.state.removal.common.existing import with_existing_name

@@ -19,11 +19,12 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.documents import new_run, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.observed import OBSERVED
+from pyplay.ledger.kinds.run import RunFields, amend, new_run, with_fields
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases
@@ -31,7 +32,6 @@ from pyplay.ledger.model import Ownership, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.resources.declarations import Declaration, Declarations
-from pyplay.ledger.runs import amend
 from pyplay.ledger.selection import Selection
 from pyplay.report.shown import join_names, one_line
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine, by_scope
@@ -373,8 +373,8 @@ class Remover:
         # A prune is part of an apply, which already has the run's id and its record in the history.
         name = "" if operation == "prune" else project.run_id
         # An undo counts as partial from its start. The `amend` below drops that mark if it has finished.
-        link = {"partly_undoes": undoes} if undoes else {"records_as": self._run}
-        run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
+        link = RunFields(partly_undoes=undoes) if undoes else RunFields(records_as=self._run)
+        run = with_fields(new_run(stack, operation, name, **origin_of_run(project.settings, project.request)), **link)
         self.ledger.write(Transaction(put=[run]))
         try:
             in_history = self._history.reverting(

@@ -15,7 +15,7 @@ from pyplay.history.queries import failed_hosts
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.sections import Section
-from pyplay.ledger.runs import amend
+from pyplay.ledger.kinds.run import amend
 from pyplay.report.shown import join_names
 from pyplay.scheduler.context import Observer
 from pyplay.state.plan.model.removals import Disposition, by_machine
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
     from pyplay.history.pending_work import ByHost, PendingWork
     from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.graph_run.targets import TaskNeeds
     from pyplay.scheduler.iterator import PlayIterator

@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
     from collections.abc import Set as AbstractSet
 
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.state.plan.model.steps import Plan, Step
     from pyplay.state.removal.orphans.coverage import PlanCoverage

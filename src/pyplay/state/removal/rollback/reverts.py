@@ -19,10 +19,10 @@ from pyplay.base.state import timed_name
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
-from pyplay.ledger.runs import read_runs
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.controller.hosts import resolve_intents

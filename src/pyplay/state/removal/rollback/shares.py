@@ -10,7 +10,7 @@ from pyplay.language.playbook.action_table import traits_of
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from pyplay.ledger.runs import RunRecord
+    from pyplay.ledger.kinds.run import RunRecord
     from pyplay.state.recording.controller.releases import Subject
 
 

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.history.queries import later_changes
 from pyplay.ledger.kinds.moves import moves_since
+from pyplay.ledger.kinds.run import RUN, RunRecord, read_runs
 from pyplay.ledger.location import is_other_project, root_of
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.projects import other_projects
-from pyplay.ledger.runs import RunRecord, read_run, read_runs
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
@@ -41,7 +41,7 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
         name = runs[-1].partly_undoes or name
     matching = _last_run(runs) if name == "last" else [run for run in runs if run.has_name(name)]
     if len(names := {run.stands_for for run in matching}) == 1:  # a prune stands for its apply
-        run = read_run(ledger, names.pop())
+        run = RUN.read(ledger, names.pop())
         return run, apply_moves(run.stack, "stack", moves_since(ledger, run.name))
     if newest := ", ".join(run.name for run in reversed((matching or _with_changes(runs))[-5:])):
         hint = f"the most recent runs are {newest}"
@@ -125,7 +125,7 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
 
     If the last run cannot be undone, that is an error. Taking an earlier one would revert what the user did not mean.
     """
-    run = read_run(ledger, name)
+    run = RUN.read(ledger, name)
     if not run.has_records:
         message = (
             f"run {name} cannot be undone: it is itself {'an' if run.operation == 'undo' else 'a'} {run.operation}"

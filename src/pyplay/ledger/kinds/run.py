@@ -1,19 +1,21 @@
-"""The ledger's record of a run, which is stored as a document of the kind `RUN`."""
+"""One document per run. It is history, and keeps the names of its time; readers apply `moves_since`."""
 
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict, Unpack, override
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.ledger.documents import RUN, update
-from pyplay.ledger.locks import locks_of_others, process_name
-from pyplay.ledger.model import Holder, Transaction
+from pyplay.base.state import timed_name
+from pyplay.base.user import who_am_i
+from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.base import DocumentKind
+from pyplay.ledger.locks import locks_of_others, now, process_name
+from pyplay.ledger.model import Document, Holder, Transaction
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -121,19 +123,67 @@ class RunRecord:
         return self.name if self.records_as is None else self.records_as
 
 
-def _record_of(document: Document) -> RunRecord:
-    known = {name: value for name, value in document.body.items() if name in RunRecord.__annotations__}
-    return RunRecord(name=document.name, **known)
+class RunFields(TypedDict, total=False):
+    """The fields of a `RunRecord` that can be amended. None deletes a field, which then has its default."""
+
+    project: str
+    directory: str
+    sources: str
+    ended: str
+    seen: Mapping[str, int]
+    changed: int
+    open_actions: Sequence[str] | None
+    loaded: Sequence[str] | None
+    records_as: str | None
+    partly_undoes: str | None
+    undone: bool
+    trimmed: bool
+    purged: bool
+    replaced: bool
+    suspects: Sequence[int]
+    rollouts: Sequence[Mapping[str, Any]]
+    unfinished: Mapping[str, Sequence[str]] | None
+    undone_hosts: Sequence[str]
+    restored_tasks: Mapping[str, Sequence[str]]
+    revision: str
+    commit: str | None
+    selection: Mapping[str, Any] | None
+    incomplete: Sequence[str] | None
+    failures: Mapping[str, str] | None
+    succeeded: bool
+    rolls_back_to: str
+    takes_back: Sequence[str]
+    returned: Sequence[str] | None
+    has_remainder: bool | None
+    is_followed_by_rejection: bool
+
+
+class _RunKind(DocumentKind[RunRecord]):
+    """Several processes add to a run's record, so it is written by field: see `new_run` and `with_fields`."""
+
+    @override
+    def decode(self, body: Any, name: str, ledger: Ledger) -> RunRecord:
+        return RunRecord(name=name, **{key: value for key, value in body.items() if key in RunRecord.__annotations__})
+
+
+RUN = _RunKind("run")
+
+
+def new_run(stack: str, operation: str, name: str = "", **fields: Unpack[RunFields]) -> Document:
+    """Return the document for a run that begins now. Without a `name`, it gets a new one."""
+    body = {"stack": stack, "operation": operation, "who": who_am_i(), "began": now(), "process": process_name()}
+    return with_fields(Document(RUN.stored_as, name or timed_name(), body), **fields)
+
+
+def with_fields(run: Document, **fields: Unpack[RunFields]) -> Document:
+    """Return the document of a `run` with these `fields`."""
+    body: Any = run.body or {}
+    return replace(run, body={key: value for key, value in {**body, **fields}.items() if value is not None})
 
 
 def read_runs(ledger: Ledger) -> list[RunRecord]:
     """Return all runs, oldest first."""
-    return list(map(_record_of, ledger.documents(RUN)))
-
-
-def read_run(ledger: Ledger, name: str) -> RunRecord:
-    """Return the run `name`, which must exist."""
-    return _record_of(ledger.document(RUN, name))
+    return list(RUN.read_all(ledger).values())
 
 
 def holders_of_running(ledger: Ledger, runs: Iterable[RunRecord]) -> dict[str, Holder]:
@@ -149,13 +199,11 @@ def holders_of_running(ledger: Ledger, runs: Iterable[RunRecord]) -> dict[str, H
     }
 
 
-def amended(ledger: Ledger, name: str, **fields: Any) -> Document:
-    """Return the document of the run `name` with these `fields` of `RunRecord`. One that is None is left out."""
-    document = ledger.document(RUN, name)
-    body: dict[str, Any] = {**(document.body or {}), **fields}
-    return replace(document, body={key: value for key, value in body.items() if value is not None})
+def amended(ledger: Ledger, name: str, **fields: Unpack[RunFields]) -> Document:
+    """Return the stored document of the run `name` with these `fields`."""
+    return with_fields(RUN.stored(ledger, name).document, **fields)
 
 
-def amend(ledger: Ledger, name: str, **fields: Any) -> None:
+def amend(ledger: Ledger, name: str, **fields: Unpack[RunFields]) -> None:
     """Write the `amended` document. Raises LedgerError."""
     update(ledger, lambda: Transaction(put=[amended(ledger, name, **fields)]))
