@@ -6,9 +6,9 @@ import threading
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.kinds.application import APPLICATION
 from pyplay.ledger.model import Claim, Key
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.sync.store import APPLICATION
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.state.plan.render.document import HIDDEN
 
@@ -44,7 +44,7 @@ class Reservations:
             conflicts = [(key, self._planned[key]) for key in sorted(exclusive) if self._planned.get(key, name) != name]
             conflicts += [(key, claim.stack) for key, claim in claims if key in exclusive and not has_left(claim)]
             for key, other in conflicts:
-                if self._planned.get(key) == other or self._ledger.document(APPLICATION, other).version:
+                if self._planned.get(key) == other or APPLICATION.stored(self._ledger, other).exists:
                     message = f"{name} and {other} both manage {key.kind}:{key.identity} on {key.scope}"
                     hint = "manage it in only one of them, or list it in `shared_resources`"
                     raise PlaysetError.of(SHARED, message, help=hint)

@@ -14,10 +14,12 @@ from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.errors import ConflictError, LedgerError
+from pyplay.ledger.kinds.application import APPLICATION
+from pyplay.ledger.kinds.playset import PLAYSET
 from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import Locks
-from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import Move
 from pyplay.ledger.projects import has_resources
 from pyplay.ledger.store.moved import MovedLedger
@@ -32,7 +34,6 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.store.sql import Ledger
 
-PLAYSET, APPLICATION = "playset", "application"
 _FORMAT = 2
 _ATTEMPTS = 50
 _LOCK_SECONDS = 30
@@ -45,14 +46,14 @@ def lock_name(playset: str) -> str:
 
 def stored_member(ledger: Ledger, playset: str, name: str) -> Member | None:
     """Return the member `name` of `playset`, if there is one, without reading the other members."""
-    body = ledger.document(APPLICATION, name).body
-    return _member(body["member"]) if body and body["playset"] == playset else None
+    stored = APPLICATION.read(ledger, name)
+    return _member(stored["member"]) if stored and stored["playset"] == playset else None
 
 
 def is_released(ledger: Ledger, playset: str, name: str) -> bool:
     """Whether `name` is a former member of `playset` that left resources behind, and is in no other playset."""
-    body = ledger.document(PLAYSET, playset).body
-    return bool(body) and name in body["rollout"]["released"] and not ledger.document(APPLICATION, name).version
+    stored = PLAYSET.read(ledger, playset)
+    return stored is not None and name in stored["rollout"]["released"] and not APPLICATION.stored(ledger, name).exists
 
 
 class RolloutStore:
@@ -68,15 +69,19 @@ class RolloutStore:
 
     def read(self) -> Rollout:
         """Return the rollout. If it has not changed, the same object is returned as last time."""
-        head = self._ledger.document(PLAYSET, self._name)
-        if head.version != self._version:
-            if head.body and head.body["format"] > _FORMAT:
+        head = PLAYSET.stored(self._ledger, self._name)
+        if head.document.version != self._version:
+            if head.value and head.value["format"] > _FORMAT:
                 message = f"the state of the playset {self._name} has a newer format than this pyplay can read"
                 raise PlaysetError.of("playset-state", message, help="upgrade pyplay")
-            owned = [doc for doc in self._ledger.documents(APPLICATION) if doc.body["playset"] == self._name]
-            members = {doc.name: _member(doc.body["member"]) for doc in owned}
-            self._rollout = Rollout(**_with_tuples(head.body["rollout"] if head.body else {}), members=members)
-            self._version, self._versions = head.version, {doc.name: doc.version for doc in owned}
+            members: dict[str, Member] = {}
+            versions: dict[str, int] = {}
+            for stored in APPLICATION.all_stored(self._ledger):
+                if stored.value and stored.value["playset"] == self._name:
+                    members[stored.name] = _member(stored.value["member"])
+                    versions[stored.name] = stored.document.version
+            self._rollout = Rollout(**_with_tuples(head.value["rollout"] if head.value else {}), members=members)
+            self._version, self._versions = head.document.version, versions
         return self._rollout
 
     def change(self, transition: Callable[[Rollout], Rollout]) -> Rollout:
@@ -100,7 +105,8 @@ class RolloutStore:
         if not names:
             return {}
         released = set(self.read().released)
-        owners = {doc.name: f"the playset {doc.body['playset']}" for doc in self._ledger.documents(APPLICATION)}
+        applications = APPLICATION.read_all(self._ledger)
+        owners = {name: f"the playset {stored['playset']}" for name, stored in applications.items() if stored}
         return {
             name: owners.get(name, "a stack outside this playset")
             for name in names
@@ -124,8 +130,8 @@ class RolloutStore:
                 raise PlaysetError.of("playset-state", f"{name} is busy", help="wait for its sync to finish")
             return replace(rollout.without(name), released=rollout.released)
 
-        if body := self._ledger.document(APPLICATION, name).body:
-            RolloutStore(self._ledger, body["playset"]).change(release)
+        if stored := APPLICATION.read(self._ledger, name):
+            RolloutStore(self._ledger, stored["playset"]).change(release)
         self.change(lambda rollout: rollout.without(name))
 
     def rename_stacks(self) -> None:
@@ -158,14 +164,16 @@ class RolloutStore:
         new = replace(new, released=tuple(released))
         head = {key: value for key, value in _fields(new).items() if key != "members"}
         put = [
-            Document(APPLICATION, name, {"playset": self._name, "member": _body(member)}, self._versions.get(name, 0))
+            APPLICATION.new(
+                self._ledger, name, {"playset": self._name, "member": _body(member)}, self._versions.get(name, 0)
+            )
             for name, member in new.members.items()
             if member is not old.members.get(name)
         ]
         self._ledger.write(
             Transaction(
-                put=[Document(PLAYSET, self._name, {"format": _FORMAT, "rollout": head}, self._version), *put],
-                remove=[Document(APPLICATION, name, version=self._versions[name]) for name in gone],
+                put=[PLAYSET.new(self._ledger, self._name, {"format": _FORMAT, "rollout": head}, self._version), *put],
+                remove=[APPLICATION.new(self._ledger, name, None, self._versions[name]) for name in gone],
                 durable=True,
             )
         )
