@@ -10,12 +10,12 @@ from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.executor.spare import SpareWorkers
 from pyplay.language.inventory.patterns import split_pattern
 from pyplay.ledger.errors import LockedError
+from pyplay.ledger.host_data import hosts_with_documents
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_quietly
 from pyplay.state.calls.direct_calls import add_recorded_host
 from pyplay.state.plan.render.approval import check_can_ask
 from pyplay.state.recording.controller.opening import open_ledger
-from pyplay.state.recording.edit.editing import hosts_with_documents
 from pyplay.state.removal.api import DECLINED
 
 if TYPE_CHECKING:

@@ -43,7 +43,7 @@ def recording_transaction(ledger: Ledger, machines: Mapping[str, Machine], *, re
     that machine again.
     """
     transaction = Transaction()
-    records = with_documents(ledger, MACHINE.stored_as, machines)
+    records = with_documents(ledger, MACHINE, machines)
     for scope, seen in machines.items():
         if "anchors" not in seen:  # from an older plan file
             continue

@@ -64,12 +64,8 @@ ACTION = "action"
 Its identity is the module, its `needs` are the paths that it names, and its attributes say whether it has `reported` a
 change, and whether it `restarts` something. Since schema 11, they also have the `digest` of its arguments.
 """
-INTENT_KIND = "intent"
-"""See `documents.INTENT`."""
-HOST_KIND = "host"
-"""See `documents.HOST`."""
-REKEYED_KIND = "rekeyed"
-"""See `documents.REKEYED`."""
+INTENT_KIND, HOST_KIND, REKEYED_KIND = "intent", "host", "rekeyed"
+"""The kinds of document that `store` treats specially."""
 WORKSPACE = "*"
 """The name of the lock on a whole workspace. It conflicts with every other lock."""
 
@@ -377,14 +373,14 @@ class ChangeRecord:
 
 @dataclass(frozen=True, slots=True)
 class Document:
-    """A small piece of JSON that is stored unencrypted, such as the record of a run (see `documents.py`).
+    """A row of JSON, such as the record of a run. Its kind converts the `body` to a typed value (see `ledger.kinds`).
 
     `version` is the version that was read, or 0 for a new document.
     """
 
     kind: str
     name: str
-    body: Any = None
+    body: object = None
     version: int = 0
 
 

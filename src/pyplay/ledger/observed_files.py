@@ -134,7 +134,7 @@ class ObservedChanges:
         self.created.clear()
 
     def _transaction(self, ledger: Ledger, machines: Sequence[str]) -> Transaction:
-        view, transaction = with_documents(ledger, OBSERVED.stored_as, machines), Transaction()
+        view, transaction = with_documents(ledger, OBSERVED, machines), Transaction()
         for machine in machines:
             recorded, changes = ObservedFiles(view, machine), self._files[machine]
             deleted = tuple(f"{path}/" for path, file in changes.items() if file is None)

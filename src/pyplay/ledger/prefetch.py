@@ -16,6 +16,7 @@ from pyplay.ledger.selection import Entries, Fetched, Selection
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping
 
+    from pyplay.ledger.kinds.base import DocumentKind
     from pyplay.ledger.model import Document, Key, LedgerEntry, Transaction
     from pyplay.ledger.store.sql import Ledger
 
@@ -34,9 +35,9 @@ def prefetched(
     return cast("Ledger", _View(ledger, selection, rows, blobs or {}))
 
 
-def with_documents(ledger: Ledger, kind: str, names: Iterable[str]) -> Ledger:
+def with_documents(ledger: Ledger, kind: DocumentKind[Any], names: Iterable[str]) -> Ledger:
     """Return a view of `ledger` that reads the named documents of `kind` together."""
-    return prefetched(ledger, Selection(documents={(kind, name) for name in names}))
+    return prefetched(ledger, Selection(documents=set(map(kind.key, names))))
 
 
 def with_blobs(ledger: Ledger, digests: Collection[str]) -> Ledger:
@@ -50,11 +51,11 @@ def argument_digests(entries: Iterable[LedgerEntry]) -> set[str]:
 
 
 def each_scope(
-    ledger: Ledger, scopes: Iterable[str], entries: Entries = Entries.ALL, kinds: Collection[str] = ()
+    ledger: Ledger, scopes: Iterable[str], entries: Entries = Entries.ALL, kinds: Collection[DocumentKind[Any]] = ()
 ) -> Iterator[tuple[str, Ledger]]:
     """Yield each of `scopes` with a view that has its `entries`, and its documents of these `kinds`."""
     for group in in_groups(scopes):
-        documents = {(kind, scope) for kind in kinds for scope in group}
+        documents = {kind.key(scope) for kind in kinds for scope in group}
         view = prefetched(ledger, Selection(scopes=group, entries=entries, documents=documents))
         for scope in group:
             yield scope, view

@@ -82,9 +82,7 @@ class SecretFiles:
         # Tasks may name a file by another path than its entry. By the digest of their arguments, which are read last:
         unread_calls: dict[str, object] = {}  # the digest of what pyplay wrote
         secret_calls: set[str] = set()
-        for scope, view in each_scope(
-            ledger, new_scopes, Entries.WITHOUT_MEMBERS, kinds=[SECRET_RUNS.stored_as, OBSERVED.stored_as]
-        ):
+        for scope, view in each_scope(ledger, new_scopes, Entries.WITHOUT_MEMBERS, kinds=[SECRET_RUNS, OBSERVED]):
             self.add_old_secrets(ledger)
             self.add(ObservedFiles(view, scope).secret_paths)
             entries = view.entries_without_members(scope).values()

@@ -6,5 +6,5 @@ with those values, and never with the stored JSON:
     sources = SOURCES.read(ledger, digest)
     ACTION_HOSTS.edit(ledger, stack, lambda hosts: {**hosts, address: "web1"})
 
-`base` has what all kinds share. A kind that names a host or a stack has a `naming`, and is listed in `host_data.KINDS`.
+`base` has what all kinds share. A kind that names a host or a stack is listed in `host_data.KINDS`.
 """

@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING, Any, override
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.renaming import Naming
 from pyplay.ledger.model import Document, Transaction
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.ledger.kinds.renaming import Naming, Renaming
+    from pyplay.ledger.kinds.renaming import Renaming
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -22,10 +23,10 @@ class DocumentKind[T](ABC):
 
     Attributes:
         stored_as: The name of the kind in the database.
-        naming: Which stack and host the name of a document spells. None if renames do not affect the kind.
+        naming: Which stack and host the name of a document spells.
     """
 
-    def __init__(self, stored_as: str, naming: Naming | None = None) -> None:
+    def __init__(self, stored_as: str, naming: Naming = Naming.OTHER) -> None:
         self.stored_as = stored_as
         self.naming = naming
 
@@ -88,7 +89,7 @@ class DocumentKind[T](ABC):
 class JsonKind[T](DocumentKind[T]):
     """A kind whose values are stored as they are. A missing document has the value `missing`."""
 
-    def __init__(self, stored_as: str, naming: Naming | None = None, *, missing: T) -> None:
+    def __init__(self, stored_as: str, naming: Naming = Naming.OTHER, *, missing: T) -> None:
         super().__init__(stored_as, naming)
         self._missing = missing
 

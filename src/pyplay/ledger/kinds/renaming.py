@@ -34,7 +34,7 @@ class Naming(Enum):
     STACK = auto()
     STACK_AND_HOST = auto()  # a JSON list
     STACK_DIGEST_AND_HOST = auto()
-    RUN = auto()
+    OTHER = auto()  # neither a stack nor a host
 
     def owner_of(self, name: str) -> tuple[str, str]:
         """Return the stack and the host that a document belongs to, as its `name` spells them. Either may be ""."""
@@ -50,7 +50,7 @@ class Naming(Enum):
                 return stack, host
             case Naming.STACK_DIGEST_AND_HOST:
                 return name[:_STACK_DIGEST_LENGTH], name[_STACK_DIGEST_LENGTH:]
-            case Naming.RUN:
+            case Naming.OTHER:
                 return "", ""
 
     def with_owner(self, name: str, stack: str, host: str) -> str:
@@ -60,7 +60,7 @@ class Naming(Enum):
                 return f"{host} {name.rpartition(' ')[2]}"
             case Naming.STACK_AND_HOST:
                 return stack_and_host(stack, host)
-            case Naming.RUN:
+            case Naming.OTHER:
                 return name
             case Naming.HOST | Naming.STACK | Naming.STACK_DIGEST_AND_HOST:
                 return stack + host

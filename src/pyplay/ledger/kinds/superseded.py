@@ -35,4 +35,4 @@ class _SupersededKind(DocumentKind[ReplacedRenewals]):
         return stored.changed_to(renamed)
 
 
-SUPERSEDED = _SupersededKind("superseded", Naming.RUN)
+SUPERSEDED = _SupersededKind("superseded")

@@ -14,9 +14,10 @@ from pyplay.base.state import timed_name
 from pyplay.language.playbook.addresses import spellings, with_hidden_keys
 from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.host_data import KINDS, Renaming
+from pyplay.ledger.host_data import KINDS, former_keys, rename_documents, renaming_transaction
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.moves import MOVES
+from pyplay.ledger.kinds.renaming import Renaming
 from pyplay.ledger.machines import is_proven, renamed
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
@@ -42,7 +43,7 @@ class MovedLedger(Ledger):
         moves = _with_hidden_items(stored, moves)
         self._stored = stored
         self._moves = moves
-        self._renaming = Renaming(stored, moves)
+        self._renaming = Renaming(moves)
         self._moves_stored = False
         for old in (move.old for move in moves if move.kind == "host"):
             new = apply_moves(old, "host", moves)
@@ -90,7 +91,8 @@ class MovedLedger(Ledger):
 
     def _documents_after_moves(self, stored: Collection[Document]) -> dict[tuple[str, str], Document]:
         """Return, by kind and name, what the moves make of the `stored` documents."""
-        transaction = self._renaming.transaction(document for document in stored if document.kind in KINDS)
+        affected = (document for document in stored if document.kind in KINDS)
+        transaction = renaming_transaction(self._stored, self._renaming, affected)
         removed = {(row.kind, row.name) for row in transaction.remove if isinstance(row, Document)}
         written = [replace(row, version=row.version + 1) for row in transaction.put if isinstance(row, Document)]
         return {(each.kind, each.name): each for each in (*stored, *written) if (each.kind, each.name) not in removed}
@@ -98,7 +100,7 @@ class MovedLedger(Ledger):
     def _sources(self, scopes: Collection[str], documents: Collection[tuple[str, str]]) -> Fetched:
         """Return the stored rows from which the moves make the entries of `scopes`, and `documents`."""
         hosts = {scope: self._stored_names(scope, "host") for scope in scopes}
-        names = {(kind, former) for kind, name in documents for former in self._renaming.former_names(kind, name)}
+        names = {former for kind, name in documents for former in former_keys(self._renaming, kind, name)}
         stored = self._stored.fetch(Selection(scopes=set[str]().union(*hosts.values()), documents=names))
         entries = {
             scope: {key: entry for host in hosts[scope] for key, entry in stored.scopes[host].items()}
@@ -140,7 +142,7 @@ class MovedLedger(Ledger):
         hosts = (apply_moves(move.old, "host", self._moves) for move in self._moves if move.kind == "host")
         for scope in {*self.scopes(), *hosts}:
             update(self._stored, lambda scope=scope: self._transaction_for(scope))
-        update(self._stored, lambda: self._renaming.transaction(self._stored.documents_of_kinds(KINDS)))
+        rename_documents(self._stored, self._renaming)
         self._moves_stored = True
         if self.serial() == serial:
             return False
@@ -157,7 +159,7 @@ class MovedLedger(Ledger):
         sources = self._sources([scope], [MACHINE.key(scope)])
         stored = sources.scopes[scope]
         entries = self._entries_after_moves(stored)
-        transaction = self._renaming.transaction(sources.documents.values())
+        transaction = renaming_transaction(self._stored, self._renaming, sources.documents.values())
         transaction.remove.extend(entry for key, entry in stored.items() if key not in entries)
         transaction.put.extend(
             replace(item, version=item.version - 1) for item in entries.values() if item != stored.get(item.key)

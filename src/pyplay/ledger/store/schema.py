@@ -64,7 +64,7 @@ def stored_kinds(kind: str) -> tuple[str, ...]:
 def documents_in(rows: Iterable[tuple[Any, ...]]) -> dict[tuple[str, str], Document]:
     """Return, by kind and name, the documents in `rows` of kind, name, body and version."""
     documents: dict[tuple[str, str], Document] = {}
-    joined: dict[tuple[str, str], Document] = {}  # they have version 0, because they have no row yet
+    parts: dict[str, dict[str, Any]] = {}  # of the records of hosts, by name and kind
     for kind, name, text, version in rows:
         body: Any = json.loads(text)
         if kind not in HOST_RECORD_PARTS:
@@ -72,7 +72,9 @@ def documents_in(rows: Iterable[tuple[Any, ...]]) -> dict[tuple[str, str], Docum
             continue
         if kind == "changed" and is_map(body):  # it had only the latest run
             body = [body]
-        joined.setdefault((HOST_KIND, name), Document(HOST_KIND, name, {})).body[kind] = body
+        parts.setdefault(name, {})[kind] = body
+    # These have version 0, because they have no row yet.
+    joined = {(HOST_KIND, name): Document(HOST_KIND, name, body) for name, body in parts.items()}
     return joined | documents
 
 

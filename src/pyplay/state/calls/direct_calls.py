@@ -87,7 +87,7 @@ def call_hosts(
     if guard is not None and guard.undoing:
         return _call_locked_out(guard, direct_calls, on_answer)
     by_executor: dict[str, dict[str, DirectCall]] = {}
-    records = with_documents(ledger, MACHINE.stored_as, direct_calls)
+    records = with_documents(ledger, MACHINE, direct_calls)
     for name, call in direct_calls.items():
         by_executor.setdefault(_executor_for(project, records, name), {})[name] = call
     answers: dict[str, Any] = {}
@@ -153,7 +153,7 @@ def on_recorded_way(project: Project, ledger: Ledger, machines: Collection[str])
     that is not in the inventory, or that was last reached through another executor.
     """
     _ = project.loader, project.store  # they must exist before the copy is made
-    follower, records = copy.copy(project), with_documents(ledger, MACHINE.stored_as, machines)
+    follower, records = copy.copy(project), with_documents(ledger, MACHINE, machines)
     follow_recorded_way(follower, records, machines, copy_of=project)
     reached = (name for name in machines if _executor_for(project, records, name) == follower.settings.executor)
     return follower, {name: host.name for name in reached if (host := project.inventory.get_host(name))}

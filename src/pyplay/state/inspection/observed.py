@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 def observed_by_machine(ledger: Ledger, stack: str | None, hosts: Collection[str]) -> dict[str, list[ObservedFile]]:
     """Return the observed files of `stack`, or of all stacks, that the tasks of `hosts` have left on those hosts."""
     machines = [name for name in OBSERVED.names(ledger) if name in hosts or name == CONTROLLER]
-    view = with_documents(with_documents(ledger, MACHINE.stored_as, machines), OBSERVED.stored_as, machines)
+    view = with_documents(with_documents(ledger, MACHINE, machines), OBSERVED, machines)
     by_machine: dict[str, list[ObservedFile]] = {}
     for machine in machines:
         bindings = bindings_of(MACHINE.read(view, machine))  # a rebuilt host has others

@@ -39,7 +39,7 @@ def apply_readers(ledger: Ledger, requests: Mapping[str, Sequence[Request]], *, 
     """Return for each machine the reader of its `requests`, with the rows that it needs."""
     readers: dict[str, StateReader] = {}
     for machines in in_groups(requests):
-        records = with_documents(ledger, MACHINE.stored_as, machines)
+        records = with_documents(ledger, MACHINE, machines)
         digests: dict[str, set[str]] = {}
         for name in machines:
             entries = [request.entry for request in requests[name]]

@@ -328,7 +328,7 @@ class ReadRecords:
     def expect(self, stack: str, scopes: Iterable[str]) -> None:
         """Read the records of `stack` in `scopes` together, as soon as one of them is needed."""
         names = (stack_and_host(stack, scope) for scope in scopes)
-        self._ledger = with_documents(self._ledger, RENEWALS.stored_as, names)
+        self._ledger = with_documents(self._ledger, RENEWALS, names)
 
     def of(self, entry: LedgerEntry, claim: Claim) -> ReadRecord | None:
         """Return the record of `claim`. There is none if it was imported, or made by a release before 0.4."""

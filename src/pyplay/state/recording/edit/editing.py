@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import spellings
-from pyplay.ledger.documents import update
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError
-from pyplay.ledger.host_data import KINDS, Renaming, owner_of
+from pyplay.ledger.host_data import hosts_with_documents, rename_documents
 from pyplay.ledger.kinds.intent import INTENT, all_intents, replace_intents
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.kinds.renaming import Renaming
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
 from pyplay.ledger.moves import move_of
@@ -204,21 +204,13 @@ def forget(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[st
             _forget_in(ledger, scope, patterns, stack, transaction)
         ledger.write(transaction)
         if hosts:
-            forgetting = Renaming(ledger, forgotten=hosts, forgotten_in=stack)
-            update(ledger, lambda: forgetting.transaction(ledger.documents_of_kinds(KINDS)))
+            rename_documents(ledger, Renaming(forgotten=hosts, forgotten_in=stack))
     return [*(str(entry.shown) for entry in entries), *sorted(hosts - scopes)]
 
 
 def _names_host(pattern: str, host: str) -> bool:
     """Whether `pattern` matches every key that `host` can have."""
     return pattern.endswith("*") and matches_pattern(f"{host}:", pattern)
-
-
-def hosts_with_documents(ledger: Ledger, stack: str | None) -> set[str]:
-    """Return the hosts that have a document of `stack`, or any document."""
-    names = {(document.kind, document.name) for document in ledger.documents_of_kinds(KINDS)}
-    everybody = Renaming(ledger, forgotten={owner_of(*name)[1] for name in names} - {""}, forgotten_in=stack)
-    return {owner_of(*name)[1] for name in names if everybody.name(*name) is None}
 
 
 def _forget_in(
