@@ -18,6 +18,7 @@ from pyplay.history.pending_work import name_digest
 from pyplay.ledger import baselines, intents, kinds, machines
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.host_data import KINDS, rename_documents
+from pyplay.ledger.kinds import key
 from pyplay.ledger.kinds.action_hosts import ACTION_HOSTS
 from pyplay.ledger.kinds.application import APPLICATION
 from pyplay.ledger.kinds.applied import APPLIED
@@ -61,7 +62,7 @@ WITHOUT_HOSTS = {
     READS.stored_as,
     TASKS.stored_as,
     REVISION.stored_as,
-    KEY.stored_as,
+    key.KEY.stored_as,
     REKEYED.stored_as,
     SECRETS.stored_as,
     PLAYSET.stored_as,

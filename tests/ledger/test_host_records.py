@@ -85,7 +85,7 @@ def test_the_first_edit_replaces_the_old_documents_of_its_host(ledger):
     edit_records(ledger, "site.yml", no_longer_rebuilt(["web1"]))
     first, second = read_records(ledger, "site.yml")
     assert (stored_form(first), second.rebuilt_since) == (stored_form(RECORD._replace(rebuilt_since="")), "yesterday")
-    assert [kind for kind, name in stored_rows(ledger) if "web1" in name] == [HOST]
+    assert [kind for kind, name in stored_rows(ledger) if "web1" in name] == [HOST.stored_as]
 
 
 def test_an_emptied_record_leaves_no_old_document(ledger):
