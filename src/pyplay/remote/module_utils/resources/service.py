@@ -18,7 +18,20 @@ def _has_systemd():
     return os.path.isdir("/run/systemd/system")
 
 
+def _folder_of(scope):
+    return "system" if scope == "system" else "user"
+
+
+def _unit_files(unit, scope):
+    """Return the paths at which `unit` may be defined. The first is the one in /etc."""
+    roots = ["/etc", "/run", "/lib", "/usr/lib"]
+    if scope != "system":
+        roots.append(os.path.expanduser("~/.config"))
+    return ["%s/systemd/%s/%s" % (root, _folder_of(scope), unit) for root in roots]
+
+
 def _attributes(manager, status):
+    """Return the attributes of the unit that has `status`, or None if it does not exist."""
     if status.get("LoadState") == "not-found" and not status.get("UnitFileState") and not systemd.is_running(status):
         return None
     is_masked = "masked" in (status.get("LoadState"), status.get("UnitFileState"))
@@ -54,9 +67,10 @@ class Service(Survey):
         wanted = with_values(args, "enabled", "masked")
         if args["state"] in ("started", "stopped"):
             wanted["state"] = args["state"]
-        target = self.service(wanted)
+        target = self._target(wanted)
         if not wanted:
             return [Target.read("service", target.identity, reads=target.reads)]
+        # Starting or stopping a service runs its code, whose effects on the machine no plan can foresee.
         target.opaque = args["state"] is not None
         return [target]
 
@@ -77,15 +91,20 @@ class Service(Survey):
         units = [target.identity, *" ".join(also).split()]
         return {"links": pack(encode(json_text.write([units, systemd.links_to(units)], str)))}
 
-    def service(self, wanted):
+    def _target(self, wanted):
         """Return the target for the service, using systemd or the init script as the module will."""
-        if "scope" in self.args or _has_systemd():
-            return self._unit(wanted)
-        return self.script(self.code["initscripts"].choose, wanted)
+        is_systemd_module = "scope" in self.args  # the module `service` has no such option
+        if is_systemd_module or _has_systemd():
+            return self._unit_target(wanted)
+        # Take `initscripts` from the globals of the module `service`. An import here would ship it with `systemd`, too.
+        initscripts = self.code["initscripts"]
+        return self._script_target(initscripts.choose, wanted)
 
-    def _unit(self, wanted):
+    def _unit_target(self, wanted):
+        """Return the target for a systemd unit, and note whether this survey is `exact`."""
         module = self.module.copy_with(**dict(_DEFAULTS, **self.args))
-        manager, scope = systemd.Systemd(module), module.args["scope"]
+        manager = systemd.Systemd(module)
+        scope = module.args["scope"]
         status = manager.show()
         if not self.args.get("daemon_reload") and not self.args.get("daemon_reexec"):
             self.module.notes["status"] = status
@@ -94,33 +113,36 @@ class Service(Survey):
         is_alias = unit != manager.unit
         if is_alias:  # read the unit under the name that the ledger has, as a later reading will
             manager = systemd.Systemd(module.copy_with(name=unit))
+
         # The module may find that an alias, or the init script of a masked unit, is enabled differently from the unit.
-        self.exact = scope != "global" and not is_alias and status.get("LoadState") != "masked"
+        # Its result cannot be predicted from the target then, so an apply first runs it in check mode.
+        is_masked = status.get("LoadState") == "masked"
+        self.exact = not (scope == "global" or is_alias or is_masked)
         prefix = {"system": "", "global": "global/"}.get(scope, files.user_name(os.geteuid()) + "/")
         target = Target("service", prefix + unit, lambda: _attributes(manager, status), wanted)
         target.observe = lambda: _attributes(manager, manager.show())
-        folder = "system" if scope == "system" else "user"
-        tops = ["/etc", "/run", "/lib", "/usr/lib"] + ([] if scope == "system" else [os.path.expanduser("~/.config")])
-        target.reads = ["%s/systemd/%s/%s" % (top, folder, unit) for top in tops]
-        links = "/etc/systemd/%s/multi-user.target.wants/" % folder  # the whole directory: one unit may enable another
-        target.writes = [links] + (target.reads[:1] if "masked" in wanted else [])
-        target.reads.append(links)
+        unit_files = _unit_files(unit, scope)
+        # All of the directory with the links counts, since one unit may enable another.
+        links = "/etc/systemd/%s/multi-user.target.wants/" % _folder_of(scope)
+        target.reads = [*unit_files, links]
+        target.writes = [links]
+        if "masked" in wanted:  # a mask is a link in /etc
+            target.writes.append(unit_files[0])
         return target
 
-    def script(self, choose, wanted):
-        """Return the target for a service that has an init script. `choose(module)` finds the script."""
+    def _script_target(self, find_script, wanted):
+        """Return the target for a service that has an init script. `find_script(module)` returns the script."""
 
         def observe_script():
             try:
-                script = choose(self.module)
+                script = find_script(self.module)
             except ModuleFailed:
                 return None
             return {"state": "started" if script.running() else "stopped", "enabled": script.enabled()}
 
         name = self.args["name"]
-        return Target(
-            "service", name + (".service" if _has_systemd() else ""), observe_script, wanted, ["/etc/init.d/" + name]
-        )
+        identity = name + ".service" if _has_systemd() else name
+        return Target("service", identity, observe_script, wanted, reads=["/etc/init.d/" + name])
 
     def revise_for_missing(self, _targets, result):
         """If the unit does not exist yet, predict a change for a restart or reload, since those always make one."""
@@ -130,6 +152,7 @@ class Service(Survey):
 class Script(Service):
     """The survey for the module `sysvinit`."""
 
-    def service(self, wanted):
+    def _target(self, wanted):
         """Return the target for the service, always using its init script."""
-        return self.script(self.code["Script"], wanted)
+        script_class = self.code["Script"]  # defined in the module `sysvinit`
+        return self._script_target(script_class, wanted)

@@ -26,7 +26,9 @@ class LeftInPlace(Exception):
 
     def __init__(self, reason, needed_by=(), quote="", obstacle=None):
         super().__init__(reason)
-        self.needed_by, self.quote, self.obstacle = list(needed_by), quote, obstacle
+        self.needed_by = list(needed_by)
+        self.quote = quote
+        self.obstacle = obstacle
 
 
 class Changed(LeftInPlace):
@@ -37,43 +39,45 @@ class Changed(LeftInPlace):
 
 
 class Missing(LeftInPlace):
-    """The resource cannot come back before another one has."""
+    """The resource cannot be restored until another one is."""
 
     def __init__(self):
         super().__init__("its parent directory, its file or the surrounding lines are missing", obstacle="missing")
 
 
 class UndoContext:
-    """The simulated state of the host during removals. `state` comes from the previous call on this host.
+    """What the removals of one call share: the simulated host of check mode, and the details of their answers.
 
-    These attributes are filled only in check mode:
-
-    - `gone` holds the paths and packages that would have been removed.
-    - `purged` holds the paths of the packages that this call would have removed with all their files.
-    - `texts` holds the content of the files and crontabs that would have been rewritten.
-    - `modes` holds the modes that paths would have got back.
-    - `reports` holds further keys for the answers, by the identity of their resources. See `report`.
-
-    `remarks` holds the `reason`, and any `quote`, for each resource of which something stays in the running system.
+    `state` is the result of `state()` in the previous call on this host.
     """
 
     def __init__(self, module, state):
-        self.module, self.check = module, module.check_mode
-        self.gone = set(state.get("gone", ()))
-        self.purged, self.remarks = set(), {}
-        self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}
-        self.modes = dict(state.get("modes", {}))
-        self.edited = None  # if the last removal edited a file: [path, digest before, digest after]
-        self.shows_diff, self.diff = False, None  # whether the current removal reports its `diff`
-        self.saves, self.reports = bool(module.args.get("saves")), {}
+        self.module = module
+        self.check = module.check_mode
+        self.saves = bool(module.args.get("saves"))  # whether the answers include undo data
+
+        # Check mode only: how the removals so far would have changed the host.
+        self.gone = set(state.get("gone", ()))  # the removed paths and packages
+        self.purged = set()  # the paths of the packages that this call removes with all their files
+        self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}  # of files and crontabs
+        self.modes = dict(state.get("modes", {}))  # the restored modes, by path
+
+        # Additions to the answers, by the identity of their resources.
+        self.reports = {}  # further keys, such as `loss`
+        self.remarks = {}  # a `reason` and a `quote`, if something of the resource stays in the running system
+
+        # Additions to the answer of the current removal. `revert` resets them for each.
+        self.edited = None  # if it has edited a file: [path, digest before, digest after]
+        self.shows_diff = False  # whether it reports a diff
+        self.diff = None
 
     def report(self, item: dict, before: object, after: object, kept: dict, loss: str) -> None:
-        """Report what a removal destroys for good. If the call `saves`, also report what is needed to undo it."""
+        """Report what a removal destroys permanently. If the call `saves`, also report what is needed to undo it."""
         saved = {"before": before, "after": after, "kept": kept} if self.saves else {}
         self.reports[item["id"]] = dict(saved, loss=loss)
 
     def show(self, before, after):
-        """Report how the current removal changes a text, if that is wanted."""
+        """Report how the current removal changes a text, if it `shows_diff`."""
         if self.shows_diff:
             self.diff = diffs.diff_of(before, after)
 
@@ -122,10 +126,14 @@ class OpenPath:
     """
 
     def __init__(self, context, path):
-        self.context, self.path, self.name = context, path, os.path.basename(path)
+        self.context = context
+        self.path = path
+        self.name = os.path.basename(path)
         if not self.name or not path.startswith("/") or os.path.normpath(path) != path:
             raise LeftInPlace("pyplay never removes this path")
-        self.parent, self.handle, self.file_stat = _open_parent(path), None, None
+        self.parent = _open_parent(path)
+        self.handle = None
+        self.file_stat = None
         if self.parent is not None and path not in context.gone and files.lstat(self.name, self.parent):
             self.handle = files.FileHandle(self.name, self.parent, path)
             self.file_stat = self.handle.file_stat
@@ -145,7 +153,7 @@ class OpenPath:
         return files.checksum(self.handle.name) if data is None else files.digest_of(data)
 
     def show(self, after):
-        """Report that the file gets the content `after`, if that is wanted."""
+        """Report that the file gets the content `after`, if the removal shows a diff."""
         if self.context.shows_diff:
             is_file = self.file_stat is not None and stat.S_ISREG(self.file_stat.st_mode)
             before = self.context.texts.get(self.path, None if is_file else b"")
@@ -170,7 +178,10 @@ class OpenPath:
             self.context.gone.add(self.path)
             return
         self.check_unchanged()
-        (os.rmdir if stat.S_ISDIR(self.file_stat.st_mode) else os.unlink)(self.name, dir_fd=self.parent)
+        if stat.S_ISDIR(self.file_stat.st_mode):
+            os.rmdir(self.name, dir_fd=self.parent)
+        else:
+            os.unlink(self.name, dir_fd=self.parent)
 
     def check_unchanged(self):
         """Raise LeftInPlace if the file was modified or replaced since it was opened."""
