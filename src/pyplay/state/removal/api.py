@@ -8,7 +8,8 @@ rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan w
 """
 
 from pyplay.state.removal.destroy_operation import DestroyOperation, open_destroy, refuse_stale
-from pyplay.state.removal.execute.remover import FAILED, Remover
+from pyplay.state.removal.execute.removal_reporter import FAILED
+from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.left_access import report_left_access
 from pyplay.state.removal.orphans.trace import Trace
 from pyplay.state.removal.prune_plan import check_options, restricting_option, with_removals

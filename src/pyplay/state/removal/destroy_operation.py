@@ -57,7 +57,8 @@ from pyplay.state.removal.execute.removal_handlers import (
     unless_warned,
     with_all_handlers,
 )
-from pyplay.state.removal.execute.remover import FAILED, Remover
+from pyplay.state.removal.execute.removal_reporter import FAILED
+from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.remaining_files import notes_on, remaining_files
 from pyplay.state.removal.shared_steps import (
     conclude,
@@ -100,12 +101,12 @@ def open_destroy(
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` ends. Its `prevent_destroy` stays in force if the resource is `shared` with another stack."""
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
-        return claim.stack == stack and selection.has(entry, claim) and remover.covers(claim) and not is_protected
+        return claim.stack == stack and selection.has(entry, claim) and remover.hosts.covers(claim) and not is_protected
 
     def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
         if selection.named:
             return selection.has(entry, claim)
-        return (claim.stack == stack and existing.has(entry)) or remover.may_take_data(stack, entry, claim)
+        return (claim.stack == stack and existing.has(entry)) or remover.rules.may_remove_data(stack, entry, claim)
 
     def as_asked(removal: Removal) -> Removal:
         removal = existing.applied_to(selection.with_force(removal) if request.force_removal else removal)
@@ -129,7 +130,7 @@ def open_destroy(
                 candidates,
                 ends,
                 PlannedResources(),
-                remover.rule,
+                remover.rules.rule,
                 with_data=request.with_data,
                 as_asked=as_asked,
                 depends_on=depends_on,
@@ -165,13 +166,15 @@ class DestroyOperation:
         return Schedule(combined(current or (), latest_rollouts(self.remover.ledger, self.stack)))
 
     def _batches(self, removals: Sequence[Removal]) -> list[RemovalBatch]:
-        return self._schedule.batches(removals, unreachable=self.remover.unreachable)
+        return self._schedule.batches(removals, unreachable=self.remover.hosts.unreachable)
 
     def _probe(self, *, diff: bool = False) -> Sequence[Removal]:
         """Probe the removals. Keep what other hosts or other names of a machine still need."""
         remover = self.remover
         return probe_orphans(
-            remover, remover.spare_replicated(remover.spare_shared(self._decided), lambda: self._schedule), diff=diff
+            remover,
+            remover.shared.keep_replicated(remover.shared.keep_aliased(self._decided), lambda: self._schedule),
+            diff=diff,
         )
 
     def _stack_notes(self) -> list[str]:
@@ -184,7 +187,7 @@ class DestroyOperation:
         remover, hosts = self.remover, {removal.claim.host for removal in removals}
         recorded = (record.host for record in read_records(remover.ledger, self.stack))
         hosts.update(
-            host for host in recorded if remover.project.inventory.get_host(host) and remover.covers_host(host)
+            host for host in recorded if remover.project.inventory.get_host(host) and remover.hosts.covers_host(host)
         )
         return notes_on(remaining_files(remover.ledger, self.stack, hosts, removals, lambda _: not self._request.only))
 
@@ -198,7 +201,7 @@ class DestroyOperation:
         left = sum(count_left(entries, stack) for entries in unlisted)
         notes = (
             *self._file_notes(removals),
-            *self.remover.notes(),
+            *self.remover.hosts.notes(),
             *self._notes,
             *self._stack_notes(),
             *batch_notes(self._batches(removals), "destroy"),
@@ -219,7 +222,7 @@ class DestroyOperation:
         self._is_empty = not self.remover.ledger.scopes(self.stack)
         if self._is_empty:
             for line in (*self._file_notes(()), *self._stack_notes()):
-                self.remover.print_line(line)
+                self.remover.reporter.print_line(line)
             return 0
         probed = self._probe(diff=self._request.diff)
         probed = with_actions(with_all_handlers(probed) if self._request.only else naming_handlers(probed))
@@ -261,9 +264,9 @@ class DestroyOperation:
         is_complete = not (code or self._is_empty)
         if is_complete and (names := self._selection.not_reverted(self.removals, force=self._request.force_removal)):
             code = FAILED
-            remover.print_line(f"Not reverted: {join_names(names)}.")
-            if remover.is_limited:
-                remover.print_line("--only does not revert resources on hosts that --limit excludes.")
+            remover.reporter.print_line(f"Not reverted: {join_names(names)}.")
+            if remover.hosts.is_limited:
+                remover.reporter.print_line("--only does not revert resources on hosts that --limit excludes.")
         unsettled_code = report_unsettled(remover, self.stack)
         return code or unsettled_code
 

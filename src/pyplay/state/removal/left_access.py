@@ -30,7 +30,8 @@ from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.selection import existing_command, removal_command
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
-from pyplay.state.removal.execute.remover import FAILED, Remover
+from pyplay.state.removal.execute.removal_reporter import FAILED
+from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.orphans.evidence import Reason
 from pyplay.state.removal.orphans.memberships import membership_key
 
@@ -122,16 +123,16 @@ class _AccessSearch:
         trials = {entry.key: self._forced(entry) for entry in self._candidates()}
         if not trials:
             return []
-        spared = remover.spare_shared(list((self._removals | trials).values()), self._plan, self._basis.machines)
+        spared = remover.shared.keep_aliased(list((self._removals | trials).values()), self._plan, self._basis.machines)
         plays = list(project.loader.plays.values())
-        spared = remover.spare_replicated(spared, lambda: Schedule(playbook_rollouts(project, plays)), self._plan)
+        spared = remover.shared.keep_replicated(spared, lambda: Schedule(playbook_rollouts(project, plays)), self._plan)
         return [each for each in spared if each.key in trials and each.disposition is trials[each.key].disposition]
 
     def _candidates(self) -> Iterator[LedgerEntry]:
         remover = self._remover
         hosts = remover.project.inventory.hosts
         scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.void)
-        covered = sorted(scope for scope in scopes if scope not in hosts or remover.covers_host(scope))
+        covered = sorted(scope for scope in scopes if scope not in hosts or remover.hosts.covers_host(scope))
         for scope, view in each_scope(remover.ledger, covered, Entries.WITHOUT_MEMBERS):
             entries = view.entries_without_members(scope)
             for entry in entries.values():
@@ -153,7 +154,9 @@ class _AccessSearch:
         else:
             stays = removal.remains
         claims = (claim for claim in entry.last_claims if claim.present)
-        is_own = stays and all(claim.stack == self._basis.stack and self._remover.covers(claim) for claim in claims)
+        is_own = stays and all(
+            claim.stack == self._basis.stack and self._remover.hosts.covers(claim) for claim in claims
+        )
         return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
 
     def _is_made_once(self, claim: Claim) -> bool:
@@ -191,7 +194,7 @@ class _AccessSearch:
     def _forced(self, entry: LedgerEntry) -> Removal:
         """Return what `destroy --force --only` would do. No file of a package is suggested, so the host checks that."""
         entry = replace(entry, claims=entry.last_claims, ended=())
-        removal = forced(own_disposition(entry, entry.claims, self._remover.rule, with_data=False))
+        removal = forced(own_disposition(entry, entry.claims, self._remover.rules.rule, with_data=False))
         return replace(removal, existing=entry.key.kind == "path" and entry.ownership is not Ownership.OWNED)
 
     def _declared_dependent(self, trial: Removal) -> str:
@@ -219,7 +222,7 @@ class _AccessSearch:
                 reason = trial.reason if trial.force else f"{trial.claim.module} does not support removal"
                 yield f"pyplay cannot remove {name}: {reason}. Remove it manually or with a task."
             else:
-                with_data = [each for each in dependents if self._remover.rule(each, each.last_claims[0]).data]
+                with_data = [each for each in dependents if self._remover.rules.rule(each, each.last_claims[0]).data]
                 removable[bool(with_data)] += (*dependents, trial.entry)
                 if with_data:
                     yield f"Removing {name} also deletes {join_names(list(map(describe, with_data)))}, which needs it."

@@ -112,7 +112,7 @@ def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -
 
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
     replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
-    orphans, probed = _probe_removals(remover, orphans, remover.spare_shared(replaced, plan, basis.machines))
+    orphans, probed = _probe_removals(remover, orphans, remover.shared.keep_aliased(replaced, plan, basis.machines))
     return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
 
 

@@ -77,27 +77,27 @@ def prune(
     pruned in the batches of rolling plays. Raises AuthorError.
     """
     # What is left after the removals in the batches of rolling plays.
-    due = (each for each in orphans.removals if not (remover.has_completed(each) or each.is_left_again))
+    due = (each for each in orphans.removals if not (each.key in remover.recorder.completed or each.is_left_again))
     orphans = replace(orphans, removals=tuple(due))
-    if remover.code or (tasks.code and not tasks.failed_handlers):
+    if remover.reporter.code or (tasks.code and not tasks.failed_handlers):
         if orphans.has_work:
             cause = "not all tasks were applied" if tasks.code else "the prune of a batch failed"
-            remover.print_line(
-                f"Nothing {'more ' if remover.done else ''}was {_verb(remover).lower()}, because {cause}."
+            remover.reporter.print_line(
+                f"Nothing {'more ' if remover.recorder.done else ''}was {_verb(remover).lower()}, because {cause}."
             )
             name_suspects(remover, orphans.removals, tasks.failed, recording.run)
         code = tasks.code
     else:
         code = _prune_after_plays(remover, playbooks, recording, orphans, tasks)
-    if not (code or remover.code):
+    if not (code or remover.reporter.code):
         forget_files(remover.ledger, set(orphans.remaining_files))
-    if remover.done or remover.has_run:
-        remover.print_line(f"{_verb(remover)}: {remover.totals}.")
-    if remover.done and not (remover.is_rollback or (remover.guard and remover.guard.locked_out)):
-        is_rolling = any(removal.rolling_play or removal.notifications.pending for removal in remover.done)
+    if remover.recorder.done or remover.has_run:
+        remover.reporter.print_line(f"{_verb(remover)}: {remover.recorder.totals}.")
+    if remover.recorder.done and not (remover.is_rollback or (remover.guard and remover.guard.locked_out)):
+        is_rolling = any(removal.rolling_play or removal.notifications.pending for removal in remover.recorder.done)
         command = undo_command(remover.project.request, recording.run, drains=is_rolling)
-        remover.print_line(f"To undo: {command}")
-    return code or remover.code
+        remover.reporter.print_line(f"To undo: {command}")
+    return code or remover.reporter.code
 
 
 def _prune_after_plays(
@@ -106,10 +106,10 @@ def _prune_after_plays(
     orphans = _without_outdated(orphans, recording)
     # No host is to change. Without `--prune`, only the releases are recorded, which just drop claims.
     if not orphans.has_work and not orphans.has_failures:
-        remover.record(
+        remover.recorder.record(
             removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
         )
-        if remover.done:
+        if remover.recorder.done:
             RemovalHandlers(remover, recording.stack, ()).other_work.report(_changed_hosts(remover))
         return tasks.code
     incomplete_by_scope = {
@@ -118,7 +118,7 @@ def _prune_after_plays(
         if removal.changes and removal.claim.host in tasks.incomplete
     }
     for host in sorted(set(incomplete_by_scope.values())):
-        remover.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
+        remover.reporter.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
     name_suspects(remover, orphans.removals, set(tasks.failed).intersection(tasks.incomplete), recording.run)
     due = [removal for removal in orphans.removals if removal.key.scope not in incomplete_by_scope]
     rollouts = recording.rollouts()
@@ -169,7 +169,7 @@ def prune_batch(
         pending.add_for_prune(host, handlers, (name for own_host, name in changed if own_host == host))
     pending.save()
 
-    done_before = len(remover.done)
+    done_before = len(remover.recorder.done)
     batch.context.reporter.caught_up()
     before(removals)
     remover.open_play = OpenPlay(
@@ -183,14 +183,16 @@ def prune_batch(
         remover.carry_out(removals)
     finally:
         remover.open_play = None
-    done = remover.done[done_before:]
+    done = remover.recorder.done[done_before:]
     recording.recorder.changed += len(done)
     keep_work_of(done)
     store.save()
     for host in dict.fromkeys(removal.claim.host for removal in done):
         own = [each for each in done if each.claim.host == host]
         named = [each for each in own if not each.is_implied] or own
-        remover.print_line(f"{_verb(remover)} on {host}: {join_names([describe(each.entry) for each in named])}.")
+        remover.reporter.print_line(
+            f"{_verb(remover)} on {host}: {join_names([describe(each.entry) for each in named])}."
+        )
 
 
 def _verb(remover: Remover) -> str:
@@ -211,7 +213,7 @@ def remove_old_resources(remover: Remover, recording: Recording, removals: Seque
 
 
 def _changed_hosts(remover: Remover) -> set[str]:
-    return {claim.host for removal in remover.done for claim in removal.claims}
+    return {claim.host for removal in remover.recorder.done for claim in removal.claims}
 
 
 def _prune_with_retry(
@@ -227,13 +229,15 @@ def _prune_with_retry(
     first_keys = {removal.key for removal in first}
     rest = [removal for removal in removals if removal.key not in first_keys]
     if first:
-        remover.print_line(f"Only handlers failed, on {join_names(hosts)}. They will run again after the prune.")
+        remover.reporter.print_line(
+            f"Only handlers failed, on {join_names(hosts)}. They will run again after the prune."
+        )
         code = carry_out(first, tasks.failed_handlers)
-        if code == 0 and not remover.code and not remover.waiting_hosts:
+        if code == 0 and not remover.reporter.code and not remover.waiting_hosts:
             tasks.on_handlers_succeeded(hosts)
             return carry_out(rest, {})
     if any(removal.changes for removal in rest):
-        remover.print_line("The other orphans are not pruned until the handlers succeed.")
+        remover.reporter.print_line("The other orphans are not pruned until the handlers succeed.")
         name_suspects(remover, rest, hosts, run)
     return tasks.code
 
@@ -252,7 +256,7 @@ def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collect
         orders.update(RUN.read(remover.ledger, run).suspects)
         amend(remover.ledger, run, suspects=sorted(orders))
     for line in suspects_note(remover.project.request, suspects):
-        remover.print_line(line)
+        remover.reporter.print_line(line)
 
 
 def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
@@ -298,7 +302,9 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
             yield from planned
         else:
             reason = f"{describe(wanted_again.entry)} is no longer an orphan"
-            remover.report_deviation(wanted_again, f"{scope} no longer matches the plan, and was not pruned: {reason}")
+            remover.reporter.report_deviation(
+                wanted_again, f"{scope} no longer matches the plan, and was not pruned: {reason}"
+            )
 
 
 def _first_wanted_again(

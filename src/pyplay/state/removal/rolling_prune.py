@@ -41,7 +41,7 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
         handler_plays = {handler_play for _, handler_play, _ in removal.notifications.handlers}
         is_of_play = handler_plays == {play} if handler_plays else Address(removal.claim.address).is_inside(play)
         must_wait = removal.key in late or removal.probe.may_lock_out or removal.key.kind in IN_USE_UNTIL_RESTART
-        return bool(play) and is_own and is_of_play and not (must_wait or remover.is_replicated(removal))
+        return bool(play) and is_own and is_of_play and not (must_wait or remover.rules.is_replicated(removal))
 
     candidates = reversible(removals, may_go_in_batch)
     restarting = {

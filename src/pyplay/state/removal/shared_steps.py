@@ -32,7 +32,8 @@ from pyplay.state.recording.controller.recovery import recover
 from pyplay.state.removal.common.batches import playbook_rollouts
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.removal_handlers import with_playbooks
-from pyplay.state.removal.execute.remover import FAILED, NOTHING, Remover
+from pyplay.state.removal.execute.removal_recorder import NOTHING
+from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.undo.run_undo import has_reported_change, not_undone
 
 if TYPE_CHECKING:
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
     from pyplay.scheduler.rollout import Rollout
+    from pyplay.state.removal.execute.remover import Remover
 
 
 DECLINED = 1
@@ -63,10 +65,10 @@ def report_unsettled(remover: Remover, stack: str, run: str = "") -> int:
     if not entries:
         return 0
     names = join_names([f"{describe(entry)} on {entry.key.scope}" for entry in entries])
-    remover.print_line(f"Not reverted, because the outcome of an apply is unknown: {names}.")
-    remover.print_line("Rerun this command when that apply has finished and the host is reachable.")
-    for hint in remover.forget_hint({entry.key.scope for entry in entries}):
-        remover.print_line(hint)
+    remover.reporter.print_line(f"Not reverted, because the outcome of an apply is unknown: {names}.")
+    remover.reporter.print_line("Rerun this command when that apply has finished and the host is reachable.")
+    for hint in remover.hosts.forget_hint({entry.key.scope for entry in entries}):
+        remover.reporter.print_line(hint)
     return FAILED
 
 
@@ -86,7 +88,7 @@ def lock_scopes(
     """
 
     def is_covered(scope: str) -> bool:
-        return any(claim.stack == stack and remover.covers(claim) for claim in claims_in(scope))
+        return any(claim.stack == stack and remover.hosts.covers(claim) for claim in claims_in(scope))
 
     covered = sorted(filter(is_covered, scopes))
     with locks_of(remover.project, remover.ledger, f"{operation} {stack}") as locks:
@@ -115,7 +117,7 @@ def confirm(
         console.output.line(HOW_TO_REVEAL)
     for line in cause_lines(console.output, document, operation):
         console.output.line(line)
-    has_only_unknown_hosts = remover.unknown_hosts and not removals
+    has_only_unknown_hosts = remover.hosts.unknown and not removals
     idle = "not possible, because the hosts are not in the inventory" if has_only_unknown_hosts else "nothing to do"
     if removals:  # those that the preview does not list
         idle = "only the ledger to update"
@@ -143,12 +145,14 @@ def conclude(remover: Remover, removals: Sequence[Removal], operation: str, *, r
         for scope, group in by_scope(named).items():
             hosts[join_names([*dict.fromkeys(map(_name_of, group))], 20)].append(scope)
         for names, scopes in hosts.items():
-            remover.print_line(f"{heading} on {join_names(scopes)}: {names}.")
-    missed = len(remover.missed(removals))
-    if missed or remover.totals != NOTHING or not ran_handlers:  # the handlers have their own lines
-        remover.print_line(f"Done: {remover.totals}." + (f" Failed or not attempted: {missed}." if missed else ""))
+            remover.reporter.print_line(f"{heading} on {join_names(scopes)}: {names}.")
+    missed = len(remover.recorder.missed(removals))
+    if missed or remover.recorder.totals != NOTHING or not ran_handlers:  # the handlers have their own lines
+        remover.reporter.print_line(
+            f"Done: {remover.recorder.totals}." + (f" Failed or not attempted: {missed}." if missed else "")
+        )
     is_incomplete = left or _has_undecryptable(removals)
-    return remover.code or (FAILED if is_incomplete else 0)
+    return remover.reporter.code or (FAILED if is_incomplete else 0)
 
 
 def _has_undecryptable(removals: Sequence[Removal]) -> bool:

@@ -38,7 +38,8 @@ from pyplay.state.removal.execute.actions import with_actions
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
 from pyplay.state.removal.execute.removal_handlers import RemovalHandlers, with_all_handlers
-from pyplay.state.removal.execute.remover import FAILED, Remover
+from pyplay.state.removal.execute.removal_reporter import FAILED
+from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.execute.undo_batches import UndoBatches
 from pyplay.state.removal.shared_steps import (
     conclude,
@@ -157,11 +158,11 @@ class UndoOperation:
         self.remover, self._run, self.stack, self._changes, self._playbooks = remover, run, stack, changes, playbooks
         self.reverted_hosts: Collection[str] = ()
         request = remover.project.request
-        self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.covers(claim)]
+        self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.hosts.covers(claim)]
         self._completed = self._completed_hosts()
         removals = _undo_removals(remover, changes, scopes, self._completed, with_data=request.with_data)
-        remover.print_line(f"Run {run.name} of {stack}, by {run.who}.")
-        removals = remover.spare_shared(removals)
+        remover.reporter.print_line(f"Run {run.name} of {stack}, by {run.who}.")
+        removals = remover.shared.keep_aliased(removals)
         probed = changes.completed(probe(remover, removals, diff=request.diff), partial(read_states, remover))
         gone = {each.key for each in probed if each.gone}
         put_back = with_all_handlers(each for each in removals if each.changes and each.key in gone)
@@ -185,7 +186,7 @@ class UndoOperation:
             remover, self._handlers, run, self._rollouts(), removals=self._removals, pending=pending, drains=drains
         )
         idle = self._completed.difference(self._pending)
-        actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.covers(each.claim)]
+        actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.hosts.covers(each.claim)]
         actions = self._batches.without_repeated(each for each in actions if each.claim.host not in idle)
         shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
         self._shown = tuple(changes.with_observed_files(shown))
@@ -202,7 +203,7 @@ class UndoOperation:
     def _rollouts(self) -> list[Rollout]:
         """Return how the plays of the run went through their hosts, or would do now."""
         remover = self.remover
-        if remover.guard and remover.guard.undoing:  # a lockout is undone at once, while the connections are open
+        if remover.undoes_lockout:  # a lockout is undone at once, while the connections are open
             return []
         recorded = rollouts_of(remover.ledger, self._run)
         if self._playbooks:
@@ -252,7 +253,7 @@ class UndoOperation:
             yield f"The run {state}, and has not recorded which of these tasks ran. None is undone: {tasks}."
 
     def _notes(self, *, ask: bool) -> Iterator[str]:
-        yield from self.remover.notes()
+        yield from self.remover.hosts.notes()
         if any(each.returns and each.changes for each in self._removals):
             yield _UNTRIED
         yield from interrupted_before(self.remover.ledger, self._run)
@@ -286,10 +287,10 @@ class UndoOperation:
     def _with_advice(self, code: int) -> int:
         """Return the exit code `code`. If the undo cannot finish, first name the rollback that may."""
         remover = self.remover
-        if code == FAILED and not (remover.guard and remover.guard.undoing):
+        if code == FAILED and not remover.undoes_lockout:
             workspace = remover.project.request.workspace
             if command := rollback_command(remover.ledger, self.stack, self._run.name, workspace):
-                remover.print_line(f"To take the whole release back instead: {command}")
+                remover.reporter.print_line(f"To take the whole release back instead: {command}")
         return code
 
     def _show(self, *, ask: bool) -> int | None:
@@ -318,8 +319,8 @@ class UndoOperation:
         claims = list(self._changes.claims_of_changes())
         if not claims:
             cause = "changed no resource"
-        elif not any(map(remover.covers, claims)):
-            if remover.unknown_hosts:  # the preview has said that they are not in the inventory
+        elif not any(map(remover.hosts.covers, claims)):
+            if remover.hosts.unknown:  # the preview has said that they are not in the inventory
                 return FAILED
             cause = "changed no resource on the selected hosts"
         elif self._removals and all(map(_is_left, self._removals)) and not self._completed:
@@ -329,7 +330,9 @@ class UndoOperation:
         if self._batches.drained and run.unfinished:
             return 0
         advice = advice_to_undo_another(remover.ledger, run)
-        remover.print_line(f"Nothing is reverted, because run {run.name} {cause}" + (f"; {advice}." if advice else "."))
+        remover.reporter.print_line(
+            f"Nothing is reverted, because run {run.name} {cause}" + (f"; {advice}." if advice else ".")
+        )
         return FAILED
 
     def _find_playbooks(self) -> Sequence[str]:
@@ -349,17 +352,17 @@ class UndoOperation:
             finally:
                 self._record_completed()
             shown = self._batches.repeat_restarts(self._shown)
-            remover.report_left(not_undone(shown))
+            remover.reporter.history.add_left(not_undone(shown))
             if self._run.loaded is not None:
-                self._handlers.other_work.end_unloaded((*remover.done, *self._handlers.put_back))
+                self._handlers.other_work.end_unloaded((*remover.recorder.done, *self._handlers.put_back))
             self._handlers.other_work.report(hosts)
         for line in self._cut_off_lines():
-            remover.print_line(line)
+            remover.reporter.print_line(line)
         code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))
         unsettled_code = report_unsettled(remover, stack, self._run.name)
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
-        is_incomplete = is_partial or remover.code or unsettled_code or not_undone(self._removals)
-        if not is_incomplete and all(map(remover.covers, claims)):
+        is_incomplete = is_partial or remover.reporter.code or unsettled_code or not_undone(self._removals)
+        if not is_incomplete and all(map(remover.hosts.covers, claims)):
             record_undone(remover.ledger, stack, self._run.name)
         self.reverted_hosts = () if code else hosts
         return self._with_advice(code or unsettled_code or self._handlers.code)
@@ -367,9 +370,9 @@ class UndoOperation:
     def _record_completed(self) -> None:
         """Record the hosts on which no removal is left, so that a repeated undo leaves them alone."""
         remover = self.remover
-        if remover.guard and remover.guard.undoing:  # that covers only some of a host's machines
+        if remover.undoes_lockout:  # that covers only some of a host's machines
             return
-        left = (*remover.missed(self._removals), *not_undone(self._removals))
+        left = (*remover.recorder.missed(self._removals), *not_undone(self._removals))
         unknown = (entry.claims[0] for entry in unsettled(remover.project, remover.ledger, self.stack))
         incomplete = {claim.host for claim in (*unknown, *(claim for removal in left for claim in removal.claims))}
         completed = {claim.host for claim in self._claims} - incomplete - self._completed
@@ -398,11 +401,11 @@ def _undo_removals(
         if claims and all(claim.host in completed for claim in claims):
             continue
         entries = remover.ledger.entries(scope)
-        decided = changes.decide(scope, entries, remover.rule, with_data=with_data)
-        decided = [each for each in decided if remover.covers(each.claim) and each.claim.host not in completed]
+        decided = changes.decide(scope, entries, remover.rules.rule, with_data=with_data)
+        decided = [each for each in decided if remover.hosts.covers(each.claim) and each.claim.host not in completed]
         removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
         objections = list(check_removals(removed, entries, "undo"))
-        if objections and remover.guard and remover.guard.undoing:  # a refusal would cost the login
+        if objections and remover.undoes_lockout:  # a refusal would cost the login
             decided, objections = _sparing_protected(decided, entries), []
         removals += decided
         errors += objections

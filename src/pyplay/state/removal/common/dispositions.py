@@ -26,7 +26,8 @@ from pyplay.ledger.resources.model import resource_name
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.calls.protocol import IDS
 from pyplay.state.plan.model.removals import Disposition, Removal
-from pyplay.state.removal.common.needs import is_ssh_server, needs_of, users_of
+from pyplay.state.removal.common.needs import needs_of, users_of
+from pyplay.state.removal.common.services import is_ssh_server
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions

@@ -25,8 +25,8 @@ from pyplay.ledger.model import Ownership
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
 from pyplay.state.recording.edit.editing import matches_pattern
 from pyplay.state.removal.common.dispositions import as_existing, can_be_forced
-from pyplay.state.removal.common.needs import is_ssh_server
-from pyplay.state.removal.common.system_files import is_drop_in, is_system_path
+from pyplay.state.removal.common.paths import is_drop_in, is_system_path
+from pyplay.state.removal.common.services import is_ssh_server
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator

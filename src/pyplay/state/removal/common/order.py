@@ -24,14 +24,9 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.resources.kinds import Stage, kind_of
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.plan.model.removals import Disposition
-from pyplay.state.removal.common.needs import (
-    is_unit_file,
-    is_within,
-    may_need_server,
-    needs_of,
-    starts_service,
-    users_of,
-)
+from pyplay.state.removal.common.needs import needs_of, users_of
+from pyplay.state.removal.common.paths import is_within
+from pyplay.state.removal.common.services import is_unit_file, may_need_server, starts_service
 
 if TYPE_CHECKING:
     from collections.abc import Hashable, Iterable, Iterator

@@ -1,4 +1,4 @@
-"""Which paths of the system's own trees are safe to delete without their exact key.
+"""Classify paths by their location, to tell which system files are safe to delete without their exact key.
 
 No package lists `/etc/hosts` or `/etc/fstab`, and nothing on a host tells who made a file. But a drop-in directory
 exists so that files can come and go. The host also checks that no package names the file.
@@ -13,6 +13,11 @@ _SYSTEM_TREES = ("/etc", "/boot", "/var/lib", "/usr", "/bin", "/sbin", "/lib", "
 _DROP_IN_DIRECTORIES = ("*.d", "sites-*", "conf-*", "cron.*")
 # These have such a name, but a boot or a login may need each file in them.
 _VITAL_DIRECTORIES = ("pam.d", "rc?.d", "sshd_config.d", "interfaces.d")
+
+
+def is_within(path: str, top: str) -> bool:
+    """Whether `path` is `top`, or lies below it."""
+    return f"{path}/".startswith(top.rstrip("/") + "/")
 
 
 def is_system_path(path: str) -> bool:

@@ -38,8 +38,9 @@ from pyplay.state.removal.common.dispositions import (
     own_disposition,
     unless_superseded,
 )
-from pyplay.state.removal.common.needs import is_unit_file, needs_of, users_of
+from pyplay.state.removal.common.needs import needs_of, users_of
 from pyplay.state.removal.common.order import in_order
+from pyplay.state.removal.common.services import is_unit_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping

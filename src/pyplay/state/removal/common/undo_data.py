@@ -13,7 +13,7 @@ from functools import reduce
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.resources.kept import merge_undo_data, with_texts
-from pyplay.state.removal.common.rules import bare_name
+from pyplay.state.removal.common.undo_rules import bare_name
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject

@@ -9,12 +9,13 @@ In a table, `remove=True` or `restore=True` means that pyplay does it with its o
 
 from __future__ import annotations
 
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.prefixes import POSIX_PREFIX, short_name
 from pyplay.language.playbook.action_table import DATA
-from pyplay.ledger.resources.declarations import has_any_value
+from pyplay.ledger.model import Ownership
+from pyplay.ledger.resources.declarations import Declarations, has_any_value
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.values import to_stored
 from pyplay.tasks.actions.tables import read_table
@@ -25,8 +26,10 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.declarations import Declaration, Declarations
+    from pyplay.ledger.resources.declarations import Declaration
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+    from pyplay.state.plan.model.removals import Removal
 
 
 def bare_name(module: str) -> str:
@@ -50,31 +53,56 @@ def module_of(entry: LedgerEntry, claim: Claim) -> str:
     return "ansible.builtin.group" if entry.key.kind == "group" and bare_name(claim.module) == "user" else claim.module
 
 
-def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, claim: Claim) -> UndoRule:
-    """Return the undo rule for the ledger's `entry`, or an empty rule if none is declared.
+class UndoRules:
+    """The undo rules and resource declarations of `project`."""
 
-    `claim` is that of the task that manages the resource.
-    """
-    module = bare_name(module_of(entry, claim))
-    kind = entry.key.kind
-    declaration = declarations.get(claim.action) or declarations.get(module)  # from a `resources.yml`
-    if module == DATA:  # `pyplay.builtin.data`, whose resource is a value that exists only in the ledger
-        return UndoRule(remove=True, restore=True)
-    if kind == "path":
-        # A path that holds data, such as a user's home, is removed only with `--with-data`.
-        is_declared_as_data = bool(declaration and declaration.undo and declaration.undo.get("data"))
-        return UndoRule(remove=True, restore=True, data=module == "user" or is_declared_as_data)
-    # A module's table is only for its own kind of resource, not for others that it creates on the side.
-    if declaration is not None:
-        if declaration.kind != kind:
+    def __init__(self, project: Project, ledger: Ledger) -> None:
+        self._project = project
+        self._ledger = ledger
+
+    @cached_property
+    def _declarations(self) -> Declarations:
+        return Declarations.load(self._project.all_directories)
+
+    def rule(self, entry: LedgerEntry, claim: Claim) -> UndoRule:
+        """Return the undo rule for the ledger's `entry`, or an empty rule if none is declared.
+
+        `claim` is that of the task that manages the resource.
+        """
+        module = bare_name(module_of(entry, claim))
+        kind = entry.key.kind
+        declaration = self._declarations.get(claim.action) or self._declarations.get(module)  # from a `resources.yml`
+        if module == DATA:  # `pyplay.builtin.data`, whose resource is a value that exists only in the ledger
+            return UndoRule(remove=True, restore=True)
+        if kind == "path":
+            # A path that holds data, such as a user's home, is removed only with `--with-data`.
+            is_declared_as_data = bool(declaration and declaration.undo and declaration.undo.get("data"))
+            return UndoRule(remove=True, restore=True, data=module == "user" or is_declared_as_data)
+        # A module's table is only for its own kind of resource, not for others that it creates on the side.
+        if declaration is not None:
+            if declaration.kind != kind:
+                return UndoRule()
+            return _declared_rule(declaration, self._ledger.arguments(claim.arguments) or {})
+        table = _builtin_table(module)
+        if table.get("resource", {}).get("kind") != kind:
             return UndoRule()
-        return _declared_rule(declaration, ledger.arguments(claim.arguments) or {})
-    table = _builtin_table(module)
-    if table.get("resource", {}).get("kind") != kind:
-        return UndoRule()
-    if kind == "python_package" and claim.implied:
-        return UndoRule()  # it came as a dependency, and pip would remove it even if other packages now use it
-    return UndoRule(**table.get("undo", {}))
+        if kind == "python_package" and claim.implied:
+            return UndoRule()  # it came as a dependency, and pip would remove it even if other packages now use it
+        return UndoRule(**table.get("undo", {}))
+
+    def declaration(self, claim: Claim) -> Declaration | None:
+        """Return how a `resources.yml` describes the module of `claim`, if one does."""
+        return self._declarations.get(claim.action) or self._declarations.get(claim.module)
+
+    def is_replicated(self, removal: Removal) -> bool:
+        """Whether a server may share the resource of `removal` with other hosts, as in a database cluster."""
+        declaration = self.declaration(removal.claim)
+        return declaration is not None and declaration.kind == removal.key.kind and declaration.replicated
+
+    def may_remove_data(self, stack: str, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `entry` is of a resource that `stack` has created, that holds data, and that `--with-data` allows."""
+        is_own = claim.stack == stack and entry.ownership is Ownership.OWNED
+        return self._project.request.with_data and is_own and self.rule(entry, claim).data
 
 
 def _declared_rule(declaration: Declaration, arguments: ModuleOptions) -> UndoRule:

@@ -32,7 +32,7 @@ from pyplay.state.calls.protocol import IDS
 from pyplay.state.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.state.plan.model.steps import Call
 from pyplay.state.removal.common.dispositions import lost_as_a_whole
-from pyplay.state.removal.common.rules import module_of
+from pyplay.state.removal.common.undo_rules import module_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence

@@ -93,10 +93,13 @@ class HistorySteps:
         """Add `removal` as a step that has failed."""
         self._add_step(removal, (), f"{describe(removal.entry)}: {reason}")
 
-    def add_left(self, removal: Removal) -> None:
-        """Add `removal`, which an undo leaves, as a step that has failed."""
-        what = "this task" if removal.is_action else describe(removal.entry)
-        self._add_step(removal, (), f"undo did not revert {what}" + (f" ({removal.reason})" if removal.reason else ""))
+    def add_left(self, removals: Iterable[Removal]) -> None:
+        """Add the changes that an undo does not revert as failed steps. Only the first of each host is named."""
+        first_by_host = {removal.claim.host: removal for removal in reversed([*removals])}
+        for removal in first_by_host.values():
+            what = "this task" if removal.is_action else describe(removal.entry)
+            reason = f" ({removal.reason})" if removal.reason else ""
+            self._add_step(removal, (), f"undo did not revert {what}{reason}")
 
     def _host_of(self, removal: Removal) -> str:
         is_other_name_of_controller = removal.machine == CONTROLLER and removal.claim.host not in self._machines

@@ -24,7 +24,6 @@ from pyplay.scheduler.context import Observer
 from pyplay.state.calls.direct_calls import OpenPlay, base_directory, on_recorded_way
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.steps import CONTROLLER
-from pyplay.state.removal.execute.remover import FAILED
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -192,15 +191,21 @@ class _RemovalPlays(Observer):
         batch = self._batches[number].without(failed_hosts.out_of_run)
         self._begun[number] = batch.hosts
         if len(self._batches) > 1:
-            remover.print_line(f"Batch {number + 1} of {len(self._batches)}: {join_names(batch.hosts)}")
+            remover.reporter.print_line(f"Batch {number + 1} of {len(self._batches)}: {join_names(batch.hosts)}")
         workers.guard.begin_batch(is_rolling=batch.rollout.is_rolling)
         remover.open_play = OpenPlay(
             run=workers.session, play=workers.play, hosts=workers.machines, throttle=batch.throttle
         )
-        failed = {*self._carry_out(batch), *remover.hosts_that_missed(batch.removals), *failed_hosts.out_of_run}
+        failed = {
+            *self._carry_out(batch),
+            *remover.recorder.hosts_that_missed(batch.removals),
+            *failed_hosts.out_of_run,
+        }
         for host in failed.intersection(batch.hosts):
             self._batch.halt(self._name_of(host))
-        remover.finish_hosts(host for host in batch.hosts if host not in failed and self._last_numbers[host] == number)
+        remover.reporter.history.finish(
+            host for host in batch.hosts if host not in failed and self._last_numbers[host] == number
+        )
 
     def report_unstarted(self) -> None:
         """Name the hosts that have missed a batch, and set the exit code."""
@@ -212,12 +217,14 @@ class _RemovalPlays(Observer):
         )
         if not unstarted:
             return
-        remover.code = max(remover.code, FAILED)
+        remover.reporter.fail()
         if skipped := sorted(failed.intersection(unstarted)):
-            remover.print_line(f"Omitted from later batches after a failure: {join_names(skipped)}.")
+            remover.reporter.print_line(f"Omitted from later batches after a failure: {join_names(skipped)}.")
         if waiting := [host for host in self._last_numbers if host in unstarted and host not in failed]:
             last = max(self._begun, default=-1) + 1
-            remover.print_line(f"Stopped after batch {last}. Not started: {join_names(waiting)}.")
+            remover.reporter.print_line(f"Stopped after batch {last}. Not started: {join_names(waiting)}.")
         if failed and not self._workers.guard.has_stopped:
             names = join_names(sorted(failed))
-            remover.print_line(f"Fix the cause and rerun the command. To continue without {names}, use --limit.")
+            remover.reporter.print_line(
+                f"Fix the cause and rerun the command. To continue without {names}, use --limit."
+            )

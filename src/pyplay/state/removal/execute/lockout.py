@@ -15,7 +15,7 @@ from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import groups_of
 from pyplay.state.plan.model.removals import Removal, RemovalAnswer, Status
-from pyplay.state.removal.common.needs import is_ssh_server, new_service_state
+from pyplay.state.removal.common.services import is_ssh_server, new_service_state
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

@@ -167,7 +167,7 @@ class PartialRuns(Observer):
         return lambda task: self.preparation.selects(task, with_commands=with_commands) and task.address not in skipped
 
     def _registered_names(self) -> set[tuple[str, str]]:
-        removed = (claim for removal in self._remover.done for claim in removal.claims)
+        removed = (claim for removal in self._remover.recorder.done for claim in removal.claims)
         return registered_names(self.project, (*self.undone, *removed))
 
     def run_section(self, play: Play, hosts: Sequence[str], *, is_pre: bool) -> set[str]:
@@ -175,7 +175,7 @@ class PartialRuns(Observer):
         blocks = play.pre_tasks if is_pre else play.post_tasks
         if not (hosts and blocks):
             return set()
-        section, observer = Section(blocks), _SectionRun(self, play, self._remover.print_line)
+        section, observer = Section(blocks), _SectionRun(self, play, self._remover.reporter.print_line)
 
         def selects(task: Task) -> bool:
             return task.address in section or (is_pre and traits_of(task.resolved_action).gathers_facts)
@@ -214,15 +214,17 @@ class PartialRuns(Observer):
         if result.failed or result.unreachable:
             kind = "handler" if is_handler else "task"
             failure = f"The {kind} {name} failed on {result.host}{self.describe_failure(result)}"
-            self._remover.print_line(failure)
+            self._remover.reporter.print_line(failure)
             # `guarded`: a `rescue` handles it. A handler that is given up fails a prune, but not an undo.
             is_final = self._recording if is_given_up else not (result.ignored or iterator.state(result.host).guarded)
             if is_final and self._history is not None:
                 self._history.reverted(result.host, name, task.action, (), failure)
         elif result.skipped and "false_condition" in result.result:
-            self._remover.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
+            self._remover.reporter.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
         elif not result.includes:
-            self._remover.print_line(f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}.")
+            self._remover.reporter.print_line(
+                f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}."
+            )
 
 
 class OnHosts(ForwardingObserver):

@@ -75,7 +75,7 @@ class RemovalWork:
         for line in pending_work_lines(
             pending_work_document({host: self._store.other_work(host) for host in sorted(hosts)})
         ):
-            self._remover.print_line(line)
+            self._remover.reporter.print_line(line)
 
     def drop_all(self, hosts: Collection[str]) -> None:
         """Drop the pending work of `hosts` after a destroy, including handlers. Only a service to be stopped stays."""

@@ -19,8 +19,9 @@ from pyplay.ledger.resources.kept import FOUND, FOUND_FIELDS, is_original_lost
 from pyplay.report.old_text import Writer
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
 from pyplay.state.removal.common.dispositions import waiting_for
-from pyplay.state.removal.common.needs import may_need_server, needs_of, new_service_state
+from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import RemovalOrder
+from pyplay.state.removal.common.services import may_need_server, new_service_state
 from pyplay.state.removal.execute.outcomes import apply_probe, dependents_named
 
 if TYPE_CHECKING:

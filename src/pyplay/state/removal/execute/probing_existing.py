@@ -55,7 +55,7 @@ def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list
 
 def _with_tried_advice(remover: Remover, removals: Sequence[Removal]) -> list[Removal]:
     """Return `removals`, without advice that would not work. A line gets the diff of its removal, for its text."""
-    advised = (each for each in removals if each.advice.existing_name and each.machine not in remover.unreachable)
+    advised = (each for each in removals if each.advice.existing_name and each.machine not in remover.hosts.unreachable)
     trials = [replace(as_existing(each), matched_by=each.advice.existing_name) for each in advised]
     lines = [each for each in trials if _shows_line(each)]
     others = [each for each in trials if not _shows_line(each)]

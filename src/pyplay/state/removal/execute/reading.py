@@ -28,6 +28,6 @@ def read_states(remover: Remover, claims: Mapping[Key, Claim]) -> dict[Key, Attr
         requests[claim.machine or claim.host].append(Request(LedgerEntry(key=key, claims=(claim,)), claim))
     ledger = remover.ledger
     readers = {machine: StateReader(ledger, machine, Baseline.INTENTS, own) for machine, own in requests.items()}
-    guard = remover.guard if remover.guard and remover.guard.undoing else None
+    guard = remover.guard if remover.undoes_lockout else None
     answers = call_hosts(remover.project, ledger, readers, guard=guard).values()
     return {key: state for each in answers if isinstance(each, MachineState) for key, state in each.observed.items()}

@@ -15,6 +15,7 @@ an apply, to remove the old resources of a replacement.
 from __future__ import annotations
 
 import json
+import posixpath
 from contextlib import suppress
 from functools import partial
 from itertools import chain, groupby, takewhile
@@ -39,10 +40,10 @@ from pyplay.state.calls.protocol import IDS
 from pyplay.state.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.removal.common.dispositions import describe, waiting_for
-from pyplay.state.removal.common.needs import may_bring, users_of
+from pyplay.state.removal.common.needs import users_of
 from pyplay.state.removal.common.order import RemovalOrder
-from pyplay.state.removal.common.rules import bare_name
 from pyplay.state.removal.common.undo_data import undo_data_of
+from pyplay.state.removal.common.undo_rules import bare_name
 from pyplay.state.removal.execute.by_module import UndoByModule, creating_call, failure
 from pyplay.state.removal.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.state.removal.execute.masked_errors import masked_error
@@ -531,9 +532,18 @@ def _with_assumed_successes(removals: Sequence[Removal], outcomes: list[RemovalA
                 returned.append(removal.key.id)
         else:
             seems_gone = outcome.status is Status.GONE
-            cannot_be_tried = seems_gone and any(may_bring(resource, removal.key.id) for resource in returned)
+            cannot_be_tried = seems_gone and any(_may_restore_along(resource, removal.key.id) for resource in returned)
         answers.append(RemovalAnswer(Status.DONE) if cannot_be_tried else outcome)
     return answers
+
+
+def _may_restore_along(resource: ResourceId, other: ResourceId) -> bool:
+    """Whether restoring `resource` may also restore `other`: a line of that file, or the service of that package."""
+    if resource.identity == other.file:
+        return True
+    name = posixpath.basename(resource.identity)
+    is_its_unit_file = other.identity in (name, f"{name}.service")
+    return other.kind == "service" and (resource.kind == "package" or is_its_unit_file)
 
 
 async def _run_actions(

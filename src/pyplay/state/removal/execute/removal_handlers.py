@@ -31,12 +31,12 @@ from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.controller.pending_work import pending_store
 from pyplay.state.removal.common.batches import HostTask
-from pyplay.state.removal.common.needs import is_unit_file, new_service_state
 from pyplay.state.removal.common.order import RemovalOrder
+from pyplay.state.removal.common.services import is_unit_file, new_service_state
 from pyplay.state.removal.execute.in_batches import in_batches
 from pyplay.state.removal.execute.partial_runs import PartialRuns
 from pyplay.state.removal.execute.pending_work import RemovalWork
-from pyplay.state.removal.execute.remover import FAILED
+from pyplay.state.removal.execute.removal_reporter import FAILED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -228,9 +228,9 @@ class RemovalHandlers:
 
         late_keys = set["Key"]() if self._is_deferring else read_by_handlers(removals)
         after_handlers = [removal for removal in removals if removal.key in late_keys]
-        done_before = len(remover.done)
+        done_before = len(remover.recorder.done)
         remover.carry_out([removal for removal in removals if removal.key not in late_keys])
-        done = remover.done[done_before:]
+        done = remover.recorder.done[done_before:]
 
         # Drop the pending work of the removals that have failed.
         changed_machines = {removal.machine for removal in done}
@@ -302,11 +302,13 @@ class RemovalHandlers:
                 # A host with `earlier` handlers has failed in them, and so has not returned to service.
                 if name in removal.notifications.pending and host in due and host not in earlier:
                     deferred[host].add(notification_work(name, "").key)
-        deferred.update((host, set(due[host])) for host in self._remover.unreachable.intersection(due))
+        deferred.update((host, set(due[host])) for host in self._remover.hosts.unreachable.intersection(due))
         guard = self._remover.guard
         refusing = guard.refusing(deferred) if guard and deferred and self.runs.playbooks else ()
         if refusing:
-            self._remover.print_line(f"A new login fails on {', '.join(sorted(refusing))}, so the handlers run now.")
+            self._remover.reporter.print_line(
+                f"A new login fails on {', '.join(sorted(refusing))}, so the handlers run now."
+            )
         return {host: keys for host, keys in deferred.items() if host not in refusing}
 
     def report_pending(self) -> None:
@@ -316,7 +318,7 @@ class RemovalHandlers:
             condition = "" if is_certain else " if the playbook still defines them"
             waiting = ((host, work) for host in hosts for work in self._waiting[host].values())
             names = ", ".join(sorted({self._store.name_of(host, work) for host, work in waiting}))
-            self._remover.print_line(
+            self._remover.reporter.print_line(
                 f"Handlers are still pending on {', '.join(hosts)}; the next apply runs them{condition}: {names}."
             )
 

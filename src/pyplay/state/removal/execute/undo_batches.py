@@ -24,7 +24,6 @@ from pyplay.state.removal.common.batches import HostTask, RemovalBatch, Schedule
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.selection import PRE_POST_OPTION
 from pyplay.state.removal.execute.dry_run import DryRun
-from pyplay.state.removal.execute.remover import FAILED
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -74,7 +73,7 @@ class UndoBatches:
             HostTask(host, play)
             for play, hosts in self._unfinished.items()
             for host in sorted(hosts)
-            if self._schedule.rollout_at(play).is_rolling and remover.covers_host(host)
+            if self._schedule.rollout_at(play).is_rolling and remover.hosts.covers_host(host)
         ]
         self._tasks = [*pending, *(self._maybe_drained if drains else ())]
         self._plays = {play.address: play for play in handlers.runs.plays}
@@ -82,7 +81,7 @@ class UndoBatches:
 
     def _make_batches(self) -> None:
         """Set `batches`, and `drained`, which has the hosts whose sections run by the address of their play."""
-        unreachable = self._remover.unreachable
+        unreachable = self._remover.hosts.unreachable
         # Without its drain, nothing of a host is rolled back, even on other machines.
         omitted = unreachable if self._drains else set[str]()
         removals = [each for each in self._removals if each.claim.host not in omitted]
@@ -98,7 +97,7 @@ class UndoBatches:
         self._handlers.runs.workers(self.batches)
         dry_run = DryRun(self._handlers.runs, self._due_handlers(), self.drained)
         dry_run.run()
-        self._remover.unreachable |= dry_run.unreachable
+        self._remover.hosts.unreachable |= dry_run.unreachable
         self._make_batches()
         return dry_run
 
@@ -187,15 +186,19 @@ class UndoBatches:
         late_keys = {removal.key for removal in late}
         first = [*impossible, *(removal for removal in due if removal.key not in late_keys)]
         earlier = {host: handlers for host, handlers in earlier.items() if host not in failed}
-        failed |= self._handlers.around(replace(batch, removals=first), earlier) | remover.hosts_that_missed(first)
+        failed |= self._handlers.around(replace(batch, removals=first), earlier) | remover.recorder.hosts_that_missed(
+            first
+        )
 
         failed |= runs.run_section(play, [host for host in hosts if host not in failed], is_pre=False)
         unfinished.difference_update(set(hosts) - failed)
         self._save_unfinished()
         if drained := [host for host in hosts if host in failed]:
-            remover.print_line(f"The play did not finish on {join_names(drained)}, which may still be drained.")
+            remover.reporter.print_line(
+                f"The play did not finish on {join_names(drained)}, which may still be drained."
+            )
         if failed:
-            remover.code = max(remover.code, FAILED)
+            remover.reporter.fail()
         remover.carry_out([removal for removal in late if removal.claim.host not in failed])
         return failed
 
@@ -228,7 +231,9 @@ class _Repetition(Observer):
         key = result.host, stable_address(task.address)
         if key in self._due and result.changed and not result.failed:
             self.done.add(key)
-            self._remover.print_line(f"Repeated the task '{task.titled(result.name or task.action)}' on {result.host}.")
+            self._remover.reporter.print_line(
+                f"Repeated the task '{task.titled(result.name or task.action)}' on {result.host}."
+            )
 
 
 def _section_lines(name: str, pre: Sequence[TaskNeeds], post: Sequence[TaskNeeds]) -> Iterator[str]:

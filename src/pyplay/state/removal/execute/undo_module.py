@@ -21,8 +21,8 @@ from pyplay.ledger.resources.entries import resources_of
 from pyplay.remote.module_utils.readability import is_public
 from pyplay.state.calls.protocol import surveys_of
 from pyplay.state.plan.model.removals import IS_PUBLIC, Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
-from pyplay.state.removal.common.rules import bare_name
 from pyplay.state.removal.common.undo_data import applied_and_former
+from pyplay.state.removal.common.undo_rules import bare_name
 from pyplay.state.removal.execute.by_module import MAX_REASON_LENGTH, with_loss
 
 if TYPE_CHECKING:

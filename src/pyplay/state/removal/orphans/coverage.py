@@ -45,7 +45,7 @@ class PlanCoverage:
     def __init__(self, remover: Remover, plan: Plan, stack: str, trace: Trace, git: Git) -> None:
         self.plan = plan
         self.stack = stack
-        self.covers = remover.covers
+        self.covers = remover.hosts.covers
         self.records = ReadRecords(remover.ledger)
         self._remover = remover
         self._trace = trace
@@ -112,7 +112,7 @@ class PlanCoverage:
         return self._missing_inputs[record, sources]
 
     def _created[T](self, create: Callable[..., T], missing: MissingInputs) -> T:
-        limit = Reason.LIMITED if self._remover.is_limited else ""
+        limit = Reason.LIMITED if self._remover.hosts.is_limited else ""
         return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
 
     def existed(self, address: str, record: ReadRecord) -> bool:

@@ -55,7 +55,7 @@ def with_revocations(
         if entry.key.kind != "user" or entry.attributes is None or "groups" in entry.secret:
             continue
         orphan, added = orphans.get(entry.key), _added_groups(remover, entry)
-        claims = [claim for claim in entry.last_claims if claim.stack == scope.stack and remover.covers(claim)]
+        claims = [claim for claim in entry.last_claims if claim.stack == scope.stack and remover.hosts.covers(claim)]
         is_protected = any(claim.lifecycle.get("destroy") is False for claim in entry.last_claims)
         if is_protected or not (claims and (added or declared_groups(entry))):
             continue
@@ -125,7 +125,7 @@ def _revocation(
         entry=user,
         claims=(claim,),
         disposition=Disposition.RESTORE,
-        rule=replace(remover.rule(user, claim), roll_back={}),  # those options are for `pyplay undo`
+        rule=replace(remover.rules.rule(user, claim), roll_back={}),  # those options are for `pyplay undo`
         former={**attributes, "groups": sorted(groups_of(attributes) - groups)},
         advice=Advice(evidence=f"will be removed from {', '.join(sorted(groups))}; {why}"),
         revoked=tuple(sorted(groups)),

@@ -67,7 +67,7 @@ def search_ledger(
 
     def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
         is_named = claim.stack == basis.stack and coverage.covers(claim) and prunes and existing.has(entry)
-        return is_named or remover.may_take_data(basis.stack, entry, claim)
+        return is_named or remover.rules.may_remove_data(basis.stack, entry, claim)
 
     acting_hosts = _hosts_acting_in_scopes(plan)
     # Skip the scopes whose entries may describe another machine than the one that has their name now.
@@ -105,8 +105,8 @@ def search_ledger(
             elif kept.entry.ownership is not Ownership.OBSERVED:
                 undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
         kept_for_doubt += _with_commands(remover, staying, existing)
-    removals = remover.spare_shared(removals, plan, basis.machines)
-    removals = remover.spare_replicated(removals, partial(_current_schedule, project), plan)
+    removals = remover.shared.keep_aliased(removals, plan, basis.machines)
+    removals = remover.shared.keep_replicated(removals, partial(_current_schedule, project), plan)
     notes = [
         f"The plan cannot tell which resources the task '{name}' manages, so a prune skips any that it may manage."
         for name in sorted(undecided)
@@ -120,7 +120,7 @@ def search_ledger(
     orphans = Orphans(
         removals=tuple(removals),
         prunes=prunes,
-        notes=(*remover.notes(), *notes),
+        notes=(*remover.hosts.notes(), *notes),
         unwanted=tuple(unwanted),
         access_trials=tuple(left_memberships),
     )
@@ -138,7 +138,7 @@ def _covered_scopes(remover: Remover, stack: str, acted_on: Collection[str]) -> 
     scopes = set(remover.ledger.scopes(stack))
     if not remover.project.options.limit:
         return scopes
-    excluded = {scope for scope in scopes if not (scope in acted_on or remover.covers_host(scope))}
+    excluded = {scope for scope in scopes if not (scope in acted_on or remover.hosts.covers_host(scope))}
     return (scopes - excluded) | remover.ledger.with_claims_of_others(excluded)
 
 
@@ -157,7 +157,7 @@ def _removals_in_scope(
             entries,
             in_scope.ends,
             in_scope.wanted,
-            remover.rule,
+            remover.rules.rule,
             with_data=project.request.with_data,
             as_asked=existing.applied_to,
             is_probed=project.request.prune,
@@ -197,7 +197,7 @@ def _with_commands(remover: Remover, staying: Sequence[Removal], existing: Exist
         if needed := [positions[need] for need in needs_of(entry.key.id, entry.needs) if need in positions]:
             entries_by_command[min(needed)].append(entry)
     for kept, entries in zip(listed, entries_by_command, strict=True):
-        rule = remover.rule(kept.entry, kept.claim)
+        rule = remover.rules.rule(kept.entry, kept.claim)
         can_revert = rule.remove if kept.entry.ownership is Ownership.OWNED else rule.restore
         yield kept.with_advice(command=removal_command(remover.project.request, entries)) if can_revert else kept
 

@@ -124,7 +124,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
         stack=basis.stack,
         entries=lambda scope: {} if scope in basis.void else entries(scope),  # void: maybe another machine's
         orphans=by_scope(orphans),
-        rules=remover.rule,
+        rules=remover.rules.rule,
         asks=tasks.asks,
         is_named=tasks.is_named,
         loops=tasks.loops,

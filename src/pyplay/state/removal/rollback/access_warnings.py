@@ -1,4 +1,4 @@
-"""Tell the reviewer of a rollback what comes back that may have been taken away on purpose, and what is held."""
+"""Warn before a rollback of the accounts, keys and secrets that it restores. They may have been revoked on purpose."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ if TYPE_CHECKING:
 _ACCOUNTS = ("user", "group")
 
 
-def returning_lines(goals: Iterable[Goal]) -> Iterator[str]:
+def access_warnings(goals: Iterable[Goal]) -> Iterator[str]:
     """Yield a line for the accounts, keys, rules and secrets among `goals`, with hosts that have the same together."""
     names: defaultdict[str, list[str]] = defaultdict(list)
     for goal in goals:
-        if name := _what_returns(goal):
+        if name := _restored_access(goal):
             names[goal.claim.host].append(name)
     yield from by_hosts("Returns on", names)
 
 
-def _what_returns(goal: Goal) -> str:
+def _restored_access(goal: Goal) -> str:
     last = goal.records[-1].entry
     if goal.state is None:
         return ""

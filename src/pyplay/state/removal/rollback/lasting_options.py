@@ -54,7 +54,7 @@ class _TrialCall(NamedTuple):
 
 def lasting_options(remover: Remover, goals: Iterable[Goal]) -> dict[Key, str]:
     """Return those resources of `goals` that keep an option of the release, each with the reason for the user."""
-    goals = [goal for goal in goals if not goal.is_visible and remover.declaration(goal.claim)]
+    goals = [goal for goal in goals if not goal.is_visible and remover.rules.declaration(goal.claim)]
     entries = remover.ledger.find([goal.key for goal in goals])
     trials: defaultdict[str, list[_Trial]] = defaultdict(list)
     for goal in goals:
@@ -73,7 +73,7 @@ def lasting_options(remover: Remover, goals: Iterable[Goal]) -> dict[Key, str]:
 
 
 def _trials(remover: Remover, goal: Goal, entry: LedgerEntry | None) -> Iterator[_Trial]:
-    declaration = remover.declaration(goal.claim)
+    declaration = remover.rules.declaration(goal.claim)
     claims = [claim for claim in (entry.claims if entry else ()) if claim.module == goal.claim.module]
     if declaration is None or declaration.by_id or not (claims and claims[-1].present):
         return

@@ -77,10 +77,10 @@ def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Planned)
 def lost_data(goals: Iterable[Goal], remover: Remover) -> Iterator[Left]:
     """Yield the resources with data, such as databases, that the runs have removed. Those return empty."""
     for goal in goals:
-        if goal.state is None or goal.key.kind == "path" or not remover.declaration(goal.claim):
+        if goal.state is None or goal.key.kind == "path" or not remover.rules.declaration(goal.claim):
             continue
         removed = (each.entry for each in goal.records if each.entry.attributes is None)
-        if any(remover.rule(entry, goal.claim).data for entry in removed):
+        if any(remover.rules.rule(entry, goal.claim).data for entry in removed):
             yield Left(goal.claim, f"the data of {_name_of(goal)}", "the release deleted it")
 
 

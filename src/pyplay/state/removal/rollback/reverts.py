@@ -39,9 +39,9 @@ from pyplay.state.removal.execute.removal_handlers import with_handlers
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.remaining_files import notes_on, remaining_files
 from pyplay.state.removal.rollback import remainder
+from pyplay.state.removal.rollback.access_warnings import access_warnings, by_hosts
 from pyplay.state.removal.rollback.newer_runs import NewerRuns
 from pyplay.state.removal.rollback.planned import Planned, RevisionActions
-from pyplay.state.removal.rollback.returning import by_hosts, returning_lines
 from pyplay.state.removal.rollback.slots import Slot, slots_of
 from pyplay.state.removal.undo.run_undo import has_reported_change
 
@@ -209,12 +209,12 @@ class Reverts:
         for scope in sorted({key.scope for key in chosen}):
             entries = newer.as_one_run(self._ledger.entries(scope))
             protected = {key: entry for key, entry in entries.items() if _has_protection_rule(entry)}
-            for removal in newer.decide(scope, entries, remover.rule, with_data=self._with_data):
+            for removal in newer.decide(scope, entries, remover.rules.rule, with_data=self._with_data):
                 is_protected = removal.changes and any(check_removals([removal], protected, "rollback"))
                 kept = replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")
                 removals.append(kept if is_protected else removal)
-        spared = remover.spare_shared(removals, plan, plan.ledger and plan.ledger.machines)
-        spared = remover.spare_replicated(spared, lambda: schedule, plan)
+        spared = remover.shared.keep_aliased(removals, plan, plan.ledger and plan.ledger.machines)
+        spared = remover.shared.keep_replicated(spared, lambda: schedule, plan)
         probed = probe(remover, spared, diff=remover.project.options.diff)
         return newer.completed(probed, partial(read_states, remover))
 
@@ -240,7 +240,7 @@ class Reverts:
         dropped = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
         dropped = list({each.claim.claimant: each for each in dropped if has_reported_change(each)}.values())
         # A described module's action, such as ufw's log level, is a setting. Its files show whether it was set back.
-        repeated = (each for each in dropped if remover.declaration(each.claim) and actions.has_task(each.claim))
+        repeated = (each for each in dropped if remover.rules.declaration(each.claim) and actions.has_task(each.claim))
         settings = {each.claim.claimant: self._newer.files_of(each) for each in repeated}
         self._settings = list({file.key: file for own in settings.values() for file in own}.values())
         dropped = [each for each in dropped if not settings.get(each.claim.claimant)]
@@ -303,7 +303,7 @@ class Reverts:
         from pyplay.state.removal.rollback.lasting_options import lasting_options  # noqa: PLC0415  # it loads workers' code
 
         goals = [goal for goal in self._goals.values() if goal.claim.host in self._planned.hosts]
-        restored = self._gone.union(each.key for each in remover.done if not each.reason or not each.former)
+        restored = self._gone.union(each.key for each in remover.recorder.done if not each.reason or not each.former)
         unmet = remainder.unmet_goals(remover, goals, self._planned, restored, run)
         reasons = {goal.key: self._kept.get(goal.key, reason) for goal, reason in unmet}
         set_again = self._goals.keys() - reasons.keys() - restored
@@ -320,7 +320,7 @@ class Reverts:
 
     def returning(self) -> list[str]:
         """Return the lines with which the preview starts."""
-        return list(returning_lines(self._goals.values()))
+        return list(access_warnings(self._goals.values()))
 
     def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
         """Yield `removals` with what the ledger says of their past. A prune checks that, and an undo restores it."""

@@ -31,9 +31,10 @@ from pyplay.state.removal.common.dispositions import (
     keeps_its_dependencies,
     own_disposition,
 )
-from pyplay.state.removal.common.needs import needs_of, new_service_state
+from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.retention import attached_to
+from pyplay.state.removal.common.services import new_service_state
 from pyplay.state.removal.common.undo_data import undo_data_of
 from pyplay.state.removal.undo.former_claims import FormerClaims
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals, listing, task_of

@@ -19,7 +19,7 @@ from pyplay.ledger.model import ACTION, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, text_digest
 from pyplay.state.plan.model.removals import Disposition, Removal
-from pyplay.state.removal.common.needs import is_within
+from pyplay.state.removal.common.paths import is_within
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence

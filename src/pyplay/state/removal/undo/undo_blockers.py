@@ -24,7 +24,8 @@ from pyplay.ledger.model import Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import describe, lost_as_a_whole
-from pyplay.state.removal.common.needs import is_within, needs_of
+from pyplay.state.removal.common.needs import needs_of
+from pyplay.state.removal.common.paths import is_within
 from pyplay.state.removal.common.undo_data import undo_data_of
 
 if TYPE_CHECKING:
