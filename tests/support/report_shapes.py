@@ -132,7 +132,8 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
         store=Store(),
         reads=ReadLog(),
     )
-    remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, covers=bool, is_limited=False))
+    hosts = SimpleNamespace(covers=bool, is_limited=False)
+    remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, hosts=hosts))
     view = ScopeClaims(
         PlanCoverage(remover, plan, "s", Trace(remover.project), Git(Path("/"), Path("/"))),
         "h",

@@ -62,9 +62,11 @@ def read_after_removals(remover: Remover, stack: str) -> None:
 
     The paths of commands may have gone with those files, so they are not checked until the next apply.
     """
-    edit_records(remover.ledger, stack, replacing_command_paths({removal.claim.host for removal in remover.done}, ()))
+    edit_records(
+        remover.ledger, stack, replacing_command_paths({removal.claim.host for removal in remover.recorder.done}, ())
+    )
     reading = Refresh(remover.project, remover.ledger, stack)
-    reading.read_after_removals(remover.done, [remover.baselines], remover.guard)
+    reading.read_after_removals(remover.recorder.done, [remover.baselines], remover.guard)
     for note in reading.record():
         remover.console.write_note(note)
 

@@ -50,6 +50,6 @@ def undo(
             code = carry_out_undo(undoing)
         idle_code = undoing.report_if_idle()
         code = code or idle_code
-        if request.check and not undoing.remover.unreachable:  # the preview has succeeded, whatever it predicts
+        if request.check and not undoing.remover.hosts.unreachable:  # the preview has succeeded, whatever it predicts
             return history.ended(code, "ok")
         return end_command(history, code)

@@ -65,7 +65,7 @@ class ApplyProgress(RunProgress):
         retried: The hosts whose failed handlers run again after the prune.
         has_run_all_tasks: Whether nothing has failed, except for the handlers of the `retried` hosts.
         removed: The removals that have been made, once the feature `Removals` has ended.
-        edits: The `Remover.edits` of those.
+        edits: The `RemovalRecorder.edits` of those.
         scans: The scans that were made before those.
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
         source: Where the apply's revision comes from. None if it stores none.

@@ -63,8 +63,8 @@ class Removals(ApplyFeature):
         if any(apply.plan.replacements):
             apply.code = _remove_old_resources(replacer, apply.observer, self.recording, code=apply.code)
         apply.code = prune(self._pruner, apply.playbooks, self.recording, apply.plan.orphans, _outcome_of_tasks(apply))
-        apply.removed = [*replacer.done, *self._pruner.done]
-        apply.edits = [*replacer.edits, *self._pruner.edits]
+        apply.removed = [*replacer.recorder.done, *self._pruner.recorder.done]
+        apply.edits = [*replacer.recorder.edits, *self._pruner.recorder.edits]
         apply.scans = [replacer.baselines, self._pruner.baselines]
 
     def _new_remover(self) -> Remover:
@@ -134,7 +134,9 @@ def _remove_old_resources(remover: Remover, observer: ApplyObserver, recording: 
                 due_removals += replacement.removals
     if kept_hosts:
         hosts = ", ".join(sorted(kept_hosts))
-        remover.print_line(f"The old resources on {hosts} are not removed until an apply finishes without failures.")
+        remover.reporter.print_line(
+            f"The old resources on {hosts} are not removed until an apply finishes without failures."
+        )
         name_suspects(remover, kept_removals, replacing.failed_hosts, run)
     removed = (removal for each in replacing.started.values() if each.removes_first for removal in each.removals)
     if any(removal.changes and removal.loss for removal in (*removed, *due_removals)):
@@ -142,8 +144,8 @@ def _remove_old_resources(remover: Remover, observer: ApplyObserver, recording: 
     if not due_removals:
         return code
     remove_old_resources(remover, recording, due_removals)
-    remover.print_line(f"Old resources: {remover.totals}.")
-    return remover.code
+    remover.reporter.print_line(f"Old resources: {remover.recorder.totals}.")
+    return remover.reporter.code
 
 
 def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:
@@ -188,7 +190,9 @@ class BatchPrune(ForwardingObserver):
         batch = self._progress.batch
         # Under the strategy `free`, other hosts may be in the middle of a task.
         if self._removals and batch and task is batch.play.flush_points[1] and set(hosts).issuperset(batch.live):
-            has_trouble = self._remover.code or self._progress.observer.contradicted or batch.context.failed_hosts.hosts
+            has_trouble = (
+                self._remover.reporter.code or self._progress.observer.contradicted or batch.context.failed_hosts.hosts
+            )
             ready = () if has_trouble else (host for host in hosts if self._has_applied_all(batch, host))
             if removals := [removal for host in ready for removal in self._removals[batch.play.address, host]]:
                 self._prune(batch, removals)

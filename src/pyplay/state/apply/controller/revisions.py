@@ -135,10 +135,10 @@ class RollbackRemovals(Removals):
     def end(self) -> None:
         super().end()
         apply = self.apply
-        apply.unreverted = self._pruner.hosts_that_missed(apply.plan.orphans.removals)
+        apply.unreverted = self._pruner.recorder.hosts_that_missed(apply.plan.orphans.removals)
         if apply.code != INTERRUPTED and not apply.guard.locked_out:
             for line in self._reverts.verify(self._pruner, self.recording.run):
-                self._pruner.print_line(line)
+                self._pruner.reporter.print_line(line)
 
 
 class _BatchReverts(BatchPrune):

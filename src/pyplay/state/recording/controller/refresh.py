@@ -234,7 +234,7 @@ class Refresh:
             self._written_trees.add(key)
 
     def follow_edits(self, edits: Iterable[tuple[str, ...]]) -> None:
-        """Note the `Remover.edits` after the tasks, so that a file's new content does not count as a command's."""
+        """Note the removals' edits after the tasks, so that a file's new content does not count as a command's."""
         for scope, path, old_digest, new_digest in edits:
             contents = self._own[scope].contents
             if contents.get(path) == old_digest:
