@@ -8,7 +8,7 @@ import shutil
 import pytest
 from prunes import apply, check, copy, drop_revisions, judged, write
 
-from pyplay.state.removal.orphans.evidence import Evidence, Reason, judge
+from pyplay.state.removal.orphans.evidence import Evidence, Reason, ruling_on
 
 
 @pytest.mark.parametrize(
@@ -16,7 +16,7 @@ from pyplay.state.removal.orphans.evidence import Evidence, Reason, judge
     [
         (Evidence(), False, "its task was not reached"),
         (Evidence(task_exists=False), True, Reason.TASK_IS_GONE),
-        (Evidence(is_evaluated=True), True, Reason.NOT_ASKED_FOR),
+        (Evidence(is_evaluated=True), True, Reason.NOT_DECLARED),
         (Evidence(is_in_play=False, has_same_sources=True), True, Reason.HOST_HAS_LEFT),
         (Evidence(is_in_play=False, is_evaluated=True), False, "the ledger has no record of its inventory sources"),
         (Evidence(is_evaluated=True, has_record=False), False, Reason.NO_RECORD),
@@ -27,14 +27,14 @@ from pyplay.state.removal.orphans.evidence import Evidence, Reason, judge
     ],
 )
 def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
-    assert judge(evidence) == (has_ended, reason)
+    assert ruling_on(evidence) == (has_ended, reason)
 
 
 @pytest.mark.long
 def test_only_configuration_is_evidence(pyplay):
     conditions = {
-        "configured": ("on", Reason.NOT_ASKED_FOR),
-        "decided": (["probe.stat.exists", "on"], Reason.NOT_ASKED_FOR),
+        "configured": ("on", Reason.NOT_DECLARED),
+        "decided": (["probe.stat.exists", "on"], Reason.NOT_DECLARED),
         "result": ("on or not probe.stat.exists", "`probe` depends on the host's state"),
         "derived": ("on or derived", "`derived` comes from 'set_fact'"),
         "fact": ("on or hidden", "the fact `packages` depends on the host's state"),
@@ -54,7 +54,7 @@ def test_only_configuration_is_evidence(pyplay):
     apply(pyplay, "-ia,", "-e", "{'on': true}")
     write(pyplay, {"tasks": tasks, "vars": variables})
     expected = {name: evidence for name, (_, evidence) in conditions.items()}
-    expected |= {"named": Reason.NOT_ASKED_FOR, "unreached": "the task was not reached", "deleted": Reason.TASK_IS_GONE}
+    expected |= {"named": Reason.NOT_DECLARED, "unreached": "the task was not reached", "deleted": Reason.TASK_IS_GONE}
     check(judged(pyplay, "-ia,", "-e", "{'on': false}"), expected)
 
 
@@ -65,7 +65,7 @@ def test_the_kind_of_machine_selects_configuration(pyplay):
     write(pyplay, {"gather_facts": True, "gather_subset": "min", "tasks": tasks})
     apply(pyplay, "-ia,")
     pyplay.write({"Linux.yml": "names: [a]", "Darwin.yml": "names: [a]"})
-    check(judged(pyplay, "-ia,"), {"b": Reason.NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,"), {"b": Reason.NOT_DECLARED})
 
 
 @pytest.mark.long
@@ -120,7 +120,7 @@ def test_a_limit_retires_nothing(pyplay):
     tasks = [copy(f"{{{{ inventory_hostname }}}}{{{{ item }}}}.{name}", loop=loop) for name, loop in loops.items()]
     write(pyplay, grouping, {"tasks": tasks})
     apply(pyplay, "-ia,b,", "-e{'wanted': [a, b]}")
-    expected = {f"ab.{name}": "--limit excludes" for name in loops} | {"ab.configured": Reason.NOT_ASKED_FOR}
+    expected = {f"ab.{name}": "--limit excludes" for name in loops} | {"ab.configured": Reason.NOT_DECLARED}
     check(judged(pyplay, "-ia,b,", "-e{'wanted': [a]}", "--limit=a"), expected)
 
 
@@ -130,7 +130,7 @@ def test_a_limit_that_leaves_the_play_whole_changes_nothing(pyplay):
     write(pyplay, {"name": "Web", "hosts": "a,b", "tasks": [task]})
     apply(pyplay, "-ia,b,c")
     write(pyplay, {"name": "Web", "hosts": "a", "tasks": [task]})
-    check(judged(pyplay, "-ia,b,c", "--limit=a"), {"ab": Reason.NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,b,c", "--limit=a"), {"ab": Reason.NOT_DECLARED})
 
 
 @pytest.mark.long
@@ -168,7 +168,7 @@ def test_an_include_that_is_switched_off_asks_for_nothing(pyplay):
     pyplay.write({"more.yml": json.dumps([copy("{{ inventory_hostname }}")])})
     write(pyplay, {"tasks": [{"include_tasks": "more.yml", "when": "inventory_hostname in wanted"}]})
     apply(pyplay, "-ia,b,", "-ewanted=ab")
-    check(judged(pyplay, "-ia,b,", "-ewanted=a"), {"b": Reason.NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,b,", "-ewanted=a"), {"b": Reason.NOT_DECLARED})
 
 
 @pytest.mark.long
@@ -253,7 +253,7 @@ def test_hosts_that_run_and_skip_a_looped_include_are_judged_apart(pyplay):
     apply(pyplay, "-iruns,skips")
     drop_revisions(pyplay)
     pyplay.write({"inner.yml": json.dumps([copy("{{ item }}")]), "group_vars/all.yml": "wanted: false"})
-    check(judged(pyplay, "-iruns,skips"), {"runs": "may manage this resource", "skips": Reason.NOT_ASKED_FOR})
+    check(judged(pyplay, "-iruns,skips"), {"runs": "may manage this resource", "skips": Reason.NOT_DECLARED})
 
 
 @pytest.mark.long
@@ -270,7 +270,7 @@ def test_the_hint_of_an_error_that_is_not_shown_reads_nothing(pyplay):
     pyplay.write({"group_vars/all.yml": "{grants: [ann], app: {grants: [ann]}}", "grants.j2": "- {{ grants[0] }}"})
     apply(pyplay, "-ia,")
     pyplay.write({"group_vars/all.yml": "app: {}"})
-    check(judged(pyplay, "-ia,"), dict.fromkeys([*lists, "items", "text", "derived"], Reason.NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys([*lists, "items", "text", "derived"], Reason.NOT_DECLARED))
 
 
 def keyed(name, key="item.name", **keywords):
@@ -310,7 +310,7 @@ def test_state_that_only_fills_an_item_keeps_no_other(pyplay, state):
 
     project("a", "b")
     apply(pyplay, "-ia,")
-    expected = {f"{task['name']}-b": Reason.NOT_ASKED_FOR for task in project("a")}
+    expected = {f"{task['name']}-b": Reason.NOT_DECLARED for task in project("a")}
     if state == "probe.stat.exists":  # the condition reads an item, which holds a registered result
         expected["flag-b"] = "`probe` depends on"
     check(judged(pyplay, "-ia,"), expected)

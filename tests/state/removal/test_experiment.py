@@ -11,7 +11,7 @@ from pyplay.state.removal.orphans.evidence import Reason
 
 pytestmark = pytest.mark.long
 
-GONE = Reason.NOT_ASKED_FOR
+GONE = Reason.NOT_DECLARED
 DOUBT = "the filter `same` may read the host's state"
 FILTER = """
 class FilterModule:

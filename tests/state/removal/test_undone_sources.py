@@ -35,7 +35,7 @@ def test_an_option_counts_until_all_runs_that_had_it_are_undone(pyplay):
     assert undo(pyplay, first) == 0
     check(judged(pyplay, "-ia,"), dict.fromkeys(["shop", "blog", "mail"], FORGOTTEN))
     assert undo(pyplay, second) == 0
-    check(judged(pyplay, "-ia,"), dict.fromkeys(["shop", "blog"], Reason.NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys(["shop", "blog"], Reason.NOT_DECLARED))
 
 
 def test_an_option_still_counts_after_an_incomplete_undo(pyplay):

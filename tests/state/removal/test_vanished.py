@@ -67,7 +67,7 @@ def test_a_forgotten_option_is_followed_wherever_its_value_goes(pyplay):
     names = ["direct", "derived", "of_item", "named", "imported", "of_play"]
     apply(pyplay, "-ia,")  # this must not make the ledger forget the option
     check(judged(pyplay, "-ia,"), dict.fromkeys(names, "`-e wanted=…`, which is now missing"))
-    expected = dict.fromkeys(names, Reason.NOT_ASKED_FOR) | {
+    expected = dict.fromkeys(names, Reason.NOT_DECLARED) | {
         "imported": Reason.TASK_IS_GONE,
         "of_play": Reason.HOST_HAS_LEFT,
     }
@@ -90,8 +90,8 @@ def test_only_the_sources_that_are_still_asked_for_keep_anything(pyplay):
     pyplay.environ |= {"EMPTY": "", "CHANGED": "no"}
     del pyplay.environ["UNSET"]
     expected = {
-        "UNSET": "UNSET is not set", "EMPTY": "or empty", "CHANGED": Reason.NOT_ASKED_FOR, "of_file": "-e @on.yml",
-        "edited": Reason.NOT_ASKED_FOR, "prompted": "-e prompted", "blank": "-e blank", "deleted": Reason.TASK_IS_GONE,
+        "UNSET": "UNSET is not set", "EMPTY": "or empty", "CHANGED": Reason.NOT_DECLARED, "of_file": "-e @on.yml",
+        "edited": Reason.NOT_DECLARED, "prompted": "-e prompted", "blank": "-e blank", "deleted": Reason.TASK_IS_GONE,
         "old_name": "-e @on.yml",
     }  # fmt: skip
     check(judged(pyplay, "-ia,", "-e@edited.yml", "-eblank="), expected)
@@ -103,7 +103,7 @@ def test_each_apply_refreshes_the_record(pyplay):
     pyplay.write({"group_vars/all.yml": "wanted: true"})
     apply(pyplay, "-ia,")
     pyplay.write({"group_vars/all.yml": "wanted: false"})
-    check(judged(pyplay, "-ia,"), {"file": Reason.NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,"), {"file": Reason.NOT_DECLARED})
 
 
 def test_a_missing_file_counts_only_once_git_shows_it_deleted(pyplay):
@@ -128,7 +128,7 @@ def test_a_missing_file_counts_only_once_git_shows_it_deleted(pyplay):
         (pyplay.root / path).unlink()
     check(judged(pyplay, "-ia,"), sources | {"of_glob": "no file matches sites/*"})
     commit(pyplay)
-    check(judged(pyplay, "-ia,"), dict.fromkeys([*sources, "of_glob"], Reason.NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys([*sources, "of_glob"], Reason.NOT_DECLARED))
 
 
 def test_a_group_that_is_missing_is_not_empty(pyplay):
@@ -143,7 +143,7 @@ def test_a_group_that_is_missing_is_not_empty(pyplay):
     pyplay.write({"inv": "[www]\na\n"})
     check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, "group web does not") | {"played": "'web' matches no"})
     pyplay.write({"inv": "a\n[web]\n"})
-    check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, Reason.NOT_ASKED_FOR) | {"played": Reason.HOST_HAS_LEFT})
+    check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, Reason.NOT_DECLARED) | {"played": Reason.HOST_HAS_LEFT})
 
 
 def test_a_group_that_a_task_makes_is_looked_for_when_its_play_begins(pyplay):
@@ -194,7 +194,7 @@ def test_a_plugin_that_names_the_resources_does_not_keep_a_dropped_item(pyplay):
     tasks = [copy(name + "-{{ item | site }}", loop="{{ sites }}", **keywords) for name, keywords in ways.items()]
     write(pyplay, {"tasks": tasks})
     apply(pyplay, "-ia,", "-e{sites: [a, b]}")
-    check(judged(pyplay, "-ia,", "-e{sites: [a, c]}"), {f"{name}-b": Reason.NOT_ASKED_FOR for name in ways})
+    check(judged(pyplay, "-ia,", "-e{sites: [a, c]}"), {f"{name}-b": Reason.NOT_DECLARED for name in ways})
     pyplay.environ["ENDING"] = "2"
     expected = {f"{name}-{site}": "the filter `site`" for name in ways for site in "ab"}
     check(judged(pyplay, "-ia,", "-e{sites: [a, b]}"), expected)
@@ -297,7 +297,7 @@ def test_a_plan_from_a_temporary_merge_commit_does_not_stop_later_prunes(pyplay,
     write(pyplay, {"tasks": [copy("{{ item }}", loop=["a"]), copy("c", when="wanted is defined")]})
     git(pyplay, "rm", "group_vars/all.yml")
     commit_in(pyplay, 2005)
-    check(judged(pyplay, "-ia,"), dict.fromkeys("bc", Reason.NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys("bc", Reason.NOT_DECLARED))
 
 
 def test_a_revert_is_not_taken_for_the_older_commit_with_its_tree(pyplay):
@@ -319,7 +319,7 @@ def test_a_vars_file_with_a_mistyped_new_name_is_not_deleted(pyplay):
     check(judged(pyplay, "-ia,"), dict.fromkeys(["first", "b"], "renamed to group_vars/ungruped.yml"))
     git(pyplay, "mv", "group_vars/ungruped.yml", "group_vars/ungrouped.yml")
     pyplay.write({"group_vars/ungrouped.yml": "sites:\n- first\n"})
-    check(judged(pyplay, "-ia,"), {"b": Reason.NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,"), {"b": Reason.NOT_DECLARED})
 
 
 def test_what_an_inventory_script_leaves_out_counts_as_missing(pyplay):
@@ -343,7 +343,7 @@ def test_what_an_inventory_script_leaves_out_counts_as_missing(pyplay):
     expected = dict.fromkeys([*conditions, "played", "flag", "shop", "blog"], "the inventory script")
     check(judged(pyplay, "-iinv"), expected)
     script(["b"], sites=["shop"], flag=False)
-    expected = dict.fromkeys(["member", "listed", "flag", "blog"], Reason.NOT_ASKED_FOR) | {
+    expected = dict.fromkeys(["member", "listed", "flag", "blog"], Reason.NOT_DECLARED) | {
         "played": Reason.HOST_HAS_LEFT
     }
     check(judged(pyplay, "-iinv"), expected | {"inline": "`inline` no longer comes from"})
@@ -361,7 +361,7 @@ def test_an_item_that_a_script_drops_from_a_group_variable_is_pruned(pyplay):
     script()
     check(judged(pyplay, "-iinv.sh"), dict.fromkeys(["shop", "blog"], "no longer comes from the inventory script"))
     script(sites=["shop"])
-    check(judged(pyplay, "-iinv.sh"), {"blog": Reason.NOT_ASKED_FOR})
+    check(judged(pyplay, "-iinv.sh"), {"blog": Reason.NOT_DECLARED})
     script()
     pyplay.write({"fallback.ini": "[web]\n[web:vars]\nsites=[]"})
     check(judged(pyplay, "-ifallback.ini", "-iinv.sh"), dict.fromkeys(["shop", "blog"], "the inventory script"))
@@ -412,10 +412,10 @@ def test_a_mistyped_variable_keeps_what_a_deleted_one_prunes(pyplay):
     apply(pyplay, "-iinv")  # this must not make the ledger accept the typos
     check(
         judged(pyplay, "-iinv"),
-        {name: f"may be a typo of `{name}`" for name in names} | {"backup": Reason.NOT_ASKED_FOR},
+        {name: f"may be a typo of `{name}`" for name in names} | {"backup": Reason.NOT_DECLARED},
     )
     given = "-e{sites: 0, users: 0, monuts: 0, ports: 0, queues: 0}"
-    check(judged(pyplay, "-iinv", given), dict.fromkeys([*names, "backup"], Reason.NOT_ASKED_FOR))
+    check(judged(pyplay, "-iinv", given), dict.fromkeys([*names, "backup"], Reason.NOT_DECLARED))
 
 
 def test_an_older_copy_outside_git_removes_nothing_that_a_newer_one_has_wanted(pyplay):
@@ -434,7 +434,7 @@ def test_an_older_copy_outside_git_removes_nothing_that_a_newer_one_has_wanted(p
     prune("new")
     assert ("newer files from another copy of the project" in prune("old"), files(pyplay)) == (True, ["blog", "shop"])
     (pyplay.root / "old/group_vars/all.yml").touch()
-    assert (Reason.NOT_ASKED_FOR in prune("old"), files(pyplay)) == (True, ["shop"])
+    assert (Reason.NOT_DECLARED in prune("old"), files(pyplay)) == (True, ["shop"])
 
 
 def test_without_a_record_a_task_in_a_renamed_play_is_not_deleted(pyplay):

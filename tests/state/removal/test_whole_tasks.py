@@ -36,5 +36,5 @@ TABLE = {
 @pytest.mark.parametrize(("probed", "changing"), TABLE.values(), ids=TABLE)
 def test_the_steps_that_are_made(tmp_path, probed, changing):
     undo = RunUndo(ledger_at(tmp_path / "ledger.db"), "run", [])
-    steps = undo.completed([step(text) for text in probed.split(", ")], lambda _claims: {})
+    steps = undo.after_probe([step(text) for text in probed.split(", ")], lambda _claims: {})
     assert " ".join(each.key.identity for each in steps if each.changes) == changing

@@ -18,8 +18,8 @@ from pyplay.state.removal.rollback.reverts import Reverts, run_in_order
 from pyplay.state.removal.rollback.shares import Share, shares_of
 from pyplay.state.removal.rollback.slots import EARLY, LATE, Slot
 from pyplay.state.removal.shared_steps import DECLINED
-from pyplay.state.removal.undo.choice import playbooks_of_run
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION
+from pyplay.state.removal.undo.run_selection import playbooks_of_run
 from pyplay.state.removal.undo_operation import UndoOperation, open_lockout_undo, open_undo
 
 __all__ = [

@@ -2,8 +2,8 @@
 
 It locks the hosts, chooses the removals, tries them in check mode, shows them, gets approval, and carries them out.
 
-`plan --destroy` saves the removals instead. It holds no lock, so its apply works them out again and refuses to go on if
-they differ.
+`plan --destroy` saves the removals instead. It holds no lock, so its apply works them out again and refuses to continue
+if they differ.
 
 To *probe* a removal is to try it in check mode.
 """
@@ -40,22 +40,16 @@ from pyplay.state.removal.common.batches import Schedule, batch_notes, combined
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.existing import ExistingResources, check_names
 from pyplay.state.removal.common.retention import PlannedResources, decide
-from pyplay.state.removal.common.selection import (
-    Selection,
-    count_left,
-    existing_command,
-    left_note,
-    reopened,
-    with_commands,
-)
+from pyplay.state.removal.common.selection import Selection, count_left, left_note, reopened
 from pyplay.state.removal.common.stack_notes import stack_notes
+from pyplay.state.removal.common.suggested_commands import existing_command, with_commands
 from pyplay.state.removal.execute.actions import with_actions
 from pyplay.state.removal.execute.probing_existing import probe_orphans
 from pyplay.state.removal.execute.removal_handlers import (
     RemovalHandlers,
-    naming_handlers,
-    unless_warned,
     with_all_handlers,
+    with_handlers_unless_warned,
+    with_notified_names,
 )
 from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.remover import Remover
@@ -103,36 +97,40 @@ def open_destroy(
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
         return claim.stack == stack and selection.has(entry, claim) and remover.hosts.covers(claim) and not is_protected
 
-    def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
+    def is_requested(entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether the options select a resource that an earlier prune or destroy has left."""
         if selection.named:
             return selection.has(entry, claim)
         return (claim.stack == stack and existing.has(entry)) or remover.rules.may_remove_data(stack, entry, claim)
 
-    def as_asked(removal: Removal) -> Removal:
-        removal = existing.applied_to(selection.with_force(removal) if request.force_removal else removal)
-        if selection.named:  # the user has asked about this very resource, so it gets its own lines
+    def apply_options(removal: Removal) -> Removal:
+        if request.force_removal:
+            removal = selection.with_force(removal)
+        removal = existing.applied_to(removal)
+        if selection.named:  # the user has named this very resource, so it gets its own lines
             return removal
         return existing.advised(removal, next(iter(Address(removal.claim.address).roles), ""))
 
     def claims_in(scope: str) -> Iterator[Claim]:
-        return (claim for entry in reopened(ledger.entries(scope).values(), is_asked_for) for claim in entry.claims)
+        return (claim for entry in reopened(ledger.entries(scope).values(), is_requested) for claim in entry.claims)
 
     scopes = ledger.scopes(stack)
     with lock_scopes(remover, scopes, claims_in, stack, "destroy", takes=locks and bool(scopes)) as covered:
-        removals, errors = list[Removal](), list["Diagnostic"]()
-        depends_on = edges_of(project) if scopes else []
+        removals: list[Removal] = []
+        errors: list[Diagnostic] = []
+        depends_on = task_dependencies(project) if scopes else []
         for entries in map(ledger.entries, covered):
             claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
             shared = {key for key, claim in claims if claim.stack != stack and claim.present}
             ends = partial(is_ending, shared)
-            candidates = reopened(entries.values(), is_asked_for)
+            candidates = reopened(entries.values(), is_requested)
             decided = decide(
                 candidates,
                 ends,
                 PlannedResources(),
                 remover.rules.rule,
                 with_data=request.with_data,
-                as_asked=as_asked,
+                apply_options=apply_options,
                 depends_on=depends_on,
             )
             removals += map(_explain_absent_resource, decided)
@@ -153,7 +151,10 @@ class DestroyOperation:
         self, remover: Remover, stack: str, selection: Selection, decided: Sequence[Removal], notes: Sequence[str]
     ) -> None:
         self._notes = notes
-        self.remover, self.stack, self._selection, self._decided = remover, stack, selection, decided
+        self.remover = remover
+        self.stack = stack
+        self._selection = selection
+        self._decided = decided
         self._request = remover.project.request
         self.removals: Sequence[Removal] = ()
         self.reverted_hosts: Collection[str] = ()
@@ -170,12 +171,9 @@ class DestroyOperation:
 
     def _probe(self, *, diff: bool = False) -> Sequence[Removal]:
         """Probe the removals. Keep what other hosts or other names of a machine still need."""
-        remover = self.remover
-        return probe_orphans(
-            remover,
-            remover.shared.keep_replicated(remover.shared.keep_aliased(self._decided), lambda: self._schedule),
-            diff=diff,
-        )
+        removals = self.remover.shared.keep_aliased(self._decided)
+        removals = self.remover.shared.keep_replicated(removals, lambda: self._schedule)
+        return probe_orphans(self.remover, removals, diff=diff)
 
     def _stack_notes(self) -> list[str]:
         remover = self.remover
@@ -194,11 +192,10 @@ class DestroyOperation:
     def _orphans(self, removals: Sequence[Removal]) -> Orphans:
         """Return what the destroy shows for its probed `removals`."""
         ledger, stack, listed = self.remover.ledger, self.stack, {removal.key for removal in removals}
-        unlisted = (
-            [entry for key, entry in ledger.entries(scope).items() if key not in listed]
-            for scope in ledger.scopes(stack)
-        )
-        left = sum(count_left(entries, stack) for entries in unlisted)
+        left = 0
+        for scope in ledger.scopes(stack):
+            unlisted = [entry for key, entry in ledger.entries(scope).items() if key not in listed]
+            left += count_left(unlisted, stack)
         notes = (
             *self._file_notes(removals),
             *self.remover.hosts.notes(),
@@ -215,7 +212,7 @@ class DestroyOperation:
 
     def planned(self) -> Orphans:
         """Return the removals for a saved plan."""
-        return self._orphans(with_actions(naming_handlers(self._probe(diff=True))))
+        return self._orphans(with_actions(with_notified_names(self._probe(diff=True))))
 
     def confirm(self, *, ask: bool) -> int | None:
         """Show the destroy. Return None if it is to be carried out, and otherwise the exit code."""
@@ -225,7 +222,7 @@ class DestroyOperation:
                 self.remover.reporter.print_line(line)
             return 0
         probed = self._probe(diff=self._request.diff)
-        probed = with_actions(with_all_handlers(probed) if self._request.only else naming_handlers(probed))
+        probed = with_actions(with_all_handlers(probed) if self._request.only else with_notified_names(probed))
         self.removals = self._selection.without_new_claims(probed)
         return confirm(self.remover, self._orphans(self.removals), "destroy", ask=ask)
 
@@ -239,14 +236,19 @@ class DestroyOperation:
         """Make the `removals`, drop their hosts' pending handlers, and return the exit code."""
         remover, stack, removals, request = self.remover, self.stack, self.removals, self._request
         remover.guard = guard
-        handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
-        # Handlers run only to fix a lockout, and not if that may be rolled back, since their work cannot be.
+        handlers = RemovalHandlers(remover, stack, playbooks=())
+        hosts = {removal.claim.host for removal in removals}
+        # Handlers run only to fix a lockout, and not if that may be undone instead, since their work cannot be.
         fixes_lockouts = guard.choice == WARN
         handlers.keeps_pending = bool(request.only)
-        batches = self._batches(unless_warned(removals) if fixes_lockouts and not request.only else removals)
+        batches = self._batches(
+            with_handlers_unless_warned(removals) if fixes_lockouts and not request.only else removals
+        )
         with remover.as_run(stack, "destroy", removals):
             remover.omit_unreachable(removals)
-            handlers.carry_out(batches, handlers.around, (lambda: request.playbooks) if fixes_lockouts else None)
+            handlers.carry_out(
+                batches, handlers.carry_out_batch, (lambda: request.playbooks) if fixes_lockouts else None
+            )
             handlers.report_pending()
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")
@@ -259,7 +261,7 @@ class DestroyOperation:
         return code or handlers.code
 
     def report_remainder(self, code: int) -> int:
-        """Name what a destroy that has ended with `code` leaves against the user's wish. Return the final code."""
+        """Name what a destroy that has ended with `code` should have reverted, but has not. Return the final code."""
         remover = self.remover
         is_complete = not (code or self._is_empty)
         if is_complete and (names := self._selection.not_reverted(self.removals, force=self._request.force_removal)):
@@ -314,14 +316,14 @@ def _differences(planned: Sequence[Removal], current: Sequence[Removal]) -> Iter
         name = f"{describe(old.entry)} on {old.key.scope}"
         if new is None:
             yield f"{name} is no longer in the ledger"
-        elif _recorded(new) != _recorded(old):
+        elif _version_of(new) != _version_of(old):
             yield f"{name} was updated in the ledger"
         elif new.disposition is not old.disposition:
             yield f"{name} has changed"
     yield from (f"{describe(new.entry)} on {new.key.scope} is not in the plan" for new in unmatched.values())
 
 
-def _recorded(removal: Removal) -> tuple[Any, ...]:
+def _version_of(removal: Removal) -> tuple[Any, ...]:
     return removal.entry.version, removal.entry.run
 
 
@@ -332,13 +334,13 @@ def refuse_stale(reasons: Iterator[str]) -> None:
         raise StaleError.of("stale-plan", message, help="make a new plan")
 
 
-def edges_of(project: Project) -> list[tuple[str, str]]:
+def task_dependencies(project: Project) -> list[tuple[str, str]]:
     """Return the dependencies as pairs of task addresses. In each pair, the first task depends on the second.
 
     If the playbook cannot be read, warn and return an empty list, because `destroy` must work without a playbook.
     """
     try:
-        return list(_edges(project)) if project.request.playbooks else []
+        return list(_dependencies(project)) if project.request.playbooks else []
     except AuthorError as error:
         diagnostic = error.diagnostics[0]
         message = f"the removal order is based only on the ledger: {diagnostic.message}"
@@ -347,7 +349,7 @@ def edges_of(project: Project) -> list[tuple[str, str]]:
         return []
 
 
-def _edges(project: Project) -> Iterator[tuple[str, str]]:
+def _dependencies(project: Project) -> Iterator[tuple[str, str]]:
     loader = project.new_loader()
     analyses = analyses_of(project, [play for _, plays in project.load_plays(loader) for play in plays])
     for play in analyses.plays:

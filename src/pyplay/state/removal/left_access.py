@@ -1,7 +1,8 @@
 """Find the orphans that still grant access after a prune. The apply names them last, and exits with 2.
 
 It does not matter what keeps such an orphan, or whether an earlier prune has left it. Its forced removal is tried in
-check mode, so that nothing is reported which is already gone, and no command is suggested which the host would refuse.
+check mode; the code calls that removal a trial. So nothing is reported which is already gone, and no command is
+suggested which the host would refuse.
 """
 
 from __future__ import annotations
@@ -18,16 +19,16 @@ from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.selection import Entries
-from pyplay.report.shown import join_names, one_line
+from pyplay.report.shown import join_names
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.recording.controller.opening import open_ledger
 from pyplay.state.removal.common.access import grants_access
-from pyplay.state.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.state.removal.common.batches import current_schedule
 from pyplay.state.removal.common.dispositions import FORCE, describe, forced, own_disposition
 from pyplay.state.removal.common.needs import needs_of
-from pyplay.state.removal.common.selection import existing_command, removal_command
+from pyplay.state.removal.common.suggested_commands import existing_command, removal_command
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
 from pyplay.state.removal.execute.removal_reporter import FAILED
@@ -54,10 +55,11 @@ def report_left_access(project: Project, console: Console, orphans: Orphans) -> 
     if not orphans.access_trials:
         return 0
     with closing(open_ledger(project)) as ledger:  # a task may have removed it after all, as `ufw reset` does
-        if all(trial.gone for trial in probe(Remover(project, console, ledger), orphans.access_trials)):
+        remover = Remover(project, console, ledger)
+        if all(trial.gone for trial in probe(remover, orphans.access_trials)):
             return 0
     for line in (*orphans.left_access, *orphans.access_advice):
-        console.write_note(one_line(project.secrets.mask(line)) + "\n")
+        remover.reporter.print_line(line)
     return FAILED
 
 
@@ -75,7 +77,10 @@ class _AccessSearch:
     """Compares the ledger with what `plan` declares and removes."""
 
     def __init__(self, remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> None:
-        self._remover, self._plan, self._basis, self._trace = remover, plan, basis, trace
+        self._remover = remover
+        self._plan = plan
+        self._basis = basis
+        self._trace = trace
         self._removals = {removal.key: removal for removal in plan.orphans.removals}
         self._declared = {
             key_of(name, step, resource): resource.after
@@ -123,12 +128,13 @@ class _AccessSearch:
         trials = {entry.key: self._forced(entry) for entry in self._candidates()}
         if not trials:
             return []
-        spared = remover.shared.keep_aliased(list((self._removals | trials).values()), self._plan, self._basis.machines)
-        plays = list(project.loader.plays.values())
-        spared = remover.shared.keep_replicated(spared, lambda: Schedule(playbook_rollouts(project, plays)), self._plan)
+        all_removals = list((self._removals | trials).values())
+        spared = remover.shared.keep_aliased(all_removals, self._plan, self._basis.machines)
+        spared = remover.shared.keep_replicated(spared, lambda: current_schedule(project), self._plan)
         return [each for each in spared if each.key in trials and each.disposition is trials[each.key].disposition]
 
     def _candidates(self) -> Iterator[LedgerEntry]:
+        """Yield the orphans that stay and grant access, and note their dependents."""
         remover = self._remover
         hosts = remover.project.inventory.hosts
         scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.void)
@@ -148,7 +154,9 @@ class _AccessSearch:
         if removal is None:  # an earlier prune may have left it, or have kept it for another resource
             stays = bool(entry.ended) or all(claim.along for claim in entry.claims)
         elif removal.disposition is Disposition.KEEP:
-            stays = not (removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN) or self._is_made_once(removal.claim))
+            stays = not (
+                removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN) or self._is_skipped_by_host_state(removal.claim)
+            )
         elif removal.disposition is Disposition.RESTORE:  # the former text of /etc/sudoers is the system's own
             stays = not removal.revoked and removal.key.id.file != "/etc/sudoers"
         else:
@@ -159,10 +167,12 @@ class _AccessSearch:
         )
         return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
 
-    def _is_made_once(self, claim: Claim) -> bool:
+    def _is_skipped_by_host_state(self, claim: Claim) -> bool:
         """Whether the task of `claim` is skipped by the host's answers alone, as with `when: not rule.stat.exists`."""
         evaluation = self._trace.by_host.get(claim.host, {}).get(claim.address)
-        if not (evaluation and evaluation.is_skipped and claim.item in (evaluation.skipped_items or ("",))):
+        if evaluation is None or not evaluation.is_skipped:
+            return False
+        if claim.item not in (evaluation.skipped_items or ("",)):  # the item is "" without a loop
             return False
         answers = {"ansible_facts", *self._trace.facts, *(each.task.register for each in self._trace.evaluations)}
         names = {read.name.removeprefix("ansible_facts.") for read in evaluation.reads.guards}
@@ -182,7 +192,9 @@ class _AccessSearch:
 
     def _has_declared_synonym(self, entry: LedgerEntry) -> bool:
         """Whether a task declares the same resource under another spelling, as a firewall rule has several."""
-        synonyms = (Key(entry.key.scope, *need) for need in entry.needs if need.kind == entry.key.kind == "ufw_rule")
+        if entry.key.kind != "ufw_rule":
+            return False
+        synonyms = (Key(entry.key.scope, *need) for need in entry.needs if need.kind == "ufw_rule")
         return any(self._declared.get(key) is not None for key in synonyms)
 
     def _dependents_of(self, entry: LedgerEntry, entries: Mapping[Key, LedgerEntry]) -> list[LedgerEntry]:
@@ -199,8 +211,10 @@ class _AccessSearch:
 
     def _declared_dependent(self, trial: Removal) -> str:
         """Return the name of a declared resource that needs the resource of `trial`, or ""."""
-        tie = self._removals.get(trial.key, trial).new_claim or trial.claim
-        keys = [Key(trial.key.scope, *each) for each in tie.along] + [each.key for each in self._dependents[trial.key]]
+        claim = self._removals.get(trial.key, trial).new_claim or trial.claim
+        keys = [Key(trial.key.scope, *each) for each in claim.along] + [
+            each.key for each in self._dependents[trial.key]
+        ]
         declared = [key for key in keys if key in self._declared]
         if not declared:
             return ""

@@ -24,7 +24,7 @@ from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.recording.controller.last_declared import LastDeclared
 from pyplay.state.recording.worker.protection import check_removals, refuse
 from pyplay.state.removal.common.existing import check_names
-from pyplay.state.removal.common.selection import existing_command, suspects_note
+from pyplay.state.removal.common.suggested_commands import existing_command, suspects_note
 from pyplay.state.removal.execute.actions import with_actions
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.probing_existing import probe_orphans
@@ -82,9 +82,8 @@ def with_removals(
         removals = with_rolling_plays(remover, plan, trace, removals)
         files = remaining_files(ledger, basis.stack, plays_by_host, removals, removed_from(project, plan))
         paths = tuple((machine, file.path) for machine, file in files)
-        plan = replace(
-            plan, orphans=replace(plan.orphans, notes=(*plan.orphans.notes, *notes_on(files)), remaining_files=paths)
-        )
+        notes = (*plan.orphans.notes, *notes_on(files))
+        plan = replace(plan, orphans=replace(plan.orphans, notes=notes, remaining_files=paths))
     notes = (*plan.orphans.notes, *rolling_notes(removals))
     command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
     removals = _with_old_marked(ledger, basis.stack, (*removals, *kept_for_doubt), prunes=orphans.prunes)
@@ -95,12 +94,12 @@ def with_removals(
 
 def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:
     """Mark the orphans about which an earlier apply has given the same advice."""
-    wanted = LastDeclared(ledger, stack) if removals and not prunes else None
+    last_declared = LastDeclared(ledger, stack) if removals and not prunes else None
 
     def is_old(removal: Removal) -> bool:
-        return all(map(wanted.has_ended, removal.claims)) if wanted else removal.is_left_again
+        return all(map(last_declared.has_ended, removal.claims)) if last_declared else removal.is_left_again
 
-    return tuple(replace(each, advice=replace(each.advice, is_old=True)) if is_old(each) else each for each in removals)
+    return tuple(each.with_advice(is_old=True) if is_old(each) else each for each in removals)
 
 
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
@@ -162,16 +161,16 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt."""
     project = remover.project
     # Only a plan of the whole playbook can find orphans.
-    if not (restricting_option(project) or plan.undecided_plays) and plan.is_complete:
+    is_partial = restricting_option(project) or plan.undecided_plays or not plan.is_complete
+    if not is_partial:
         may_remove = project.request.prune or _may_replace(project, plan)
         return search_ledger(remover, plan, basis, trace, with_members=may_remove)
     if not project.request.prune:
         return Orphans(), []
-    reason = (
-        "a play's hosts are not known until apply"
-        if plan.is_complete
-        else "a host was not planned; exclude it with --limit"
-    )
+    if plan.is_complete:
+        reason = "a play's hosts are not known until apply"
+    else:
+        reason = "a host was not planned; exclude it with --limit"
     suspects = suspects_note(project.request, _earlier_suspects(remover.ledger, plan, basis.stack))
     return Orphans(notes=(f"Nothing is pruned: {reason}.", *suspects)), []
 
@@ -179,12 +178,12 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
 def _earlier_suspects(ledger: Ledger, plan: Plan, stack: str) -> list[LedgerEntry]:
     """Return the orphans that may be why hosts fail in `plan`: those that their last apply named when it failed.
 
-    Say that an orphaned site file makes `nginx -t` fail. If that task has `check_mode: false`, it fails in every later
-    plan, too. Such a plan is incomplete, so it cannot find the orphan itself.
+    For example, an orphaned site file makes `nginx -t` fail. If that task has `check_mode: false`, it fails in every
+    later plan, too. Such a plan is incomplete, so it cannot find the orphan itself.
     """
-    wanted = LastDeclared(ledger, stack)
+    last_declared = LastDeclared(ledger, stack)
     failed = [name for name, host in plan.hosts.items() if host.status is HostStatus.FAILED]
-    last_applies = {host: wanted.latest_name(host) for host in failed}
+    last_applies = {host: last_declared.latest_name(host) for host in failed}
     suspects_by_run = {
         run.name: run.suspects for run in read_runs(ledger) if run.suspects and run.name in last_applies.values()
     }
@@ -218,4 +217,7 @@ def _over_max_prune(project: Project, removals: Iterable[Removal]) -> tuple[str,
     """Return the scope with the most `removals`, their number and `max_prune`, if they exceed that."""
     max_prune = project.settings.max_prune if project.request.max_prune is None else project.request.max_prune
     counts = Counter(removal.key.scope for removal in removals if not removal.is_implied)
-    return next(((scope, count, max_prune) for scope, count in counts.most_common(1) if 0 < max_prune < count), None)
+    for scope, count in counts.most_common(1):
+        if 0 < max_prune < count:  # 0 is no limit
+            return scope, count, max_prune
+    return None

@@ -5,7 +5,7 @@ before the new one is there. Each orphan is checked against the ledger again, si
 it. The batches are those of the plays, and a rolling play may already have pruned some (see `rolling_prune`).
 
 There is one exception. A reload of nginx may fail just because the old and the new file are both there. If only
-handlers have failed, their hosts are first pruned of what an undo can bring back, and the handlers run again. The other
+handlers have failed, their hosts are first pruned of what an undo can restore, and the handlers run again. The other
 removals follow only if the handlers now succeed.
 """
 
@@ -25,11 +25,11 @@ from pyplay.state.removal.common.batches import RemovalBatch, Schedule
 from pyplay.state.removal.common.dispositions import describe, unless_superseded
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import in_order
-from pyplay.state.removal.common.selection import suspects_note, undo_command
+from pyplay.state.removal.common.suggested_commands import suspects_note, undo_command
 from pyplay.state.removal.execute.in_batches import in_batches
-from pyplay.state.removal.execute.partial_runs import registered_names
-from pyplay.state.removal.execute.pending_work import RemovalWork
+from pyplay.state.removal.execute.partial_runs import registered_variables
 from pyplay.state.removal.execute.removal_handlers import RemovalHandlers, pending_of
+from pyplay.state.removal.execute.removal_work import RemovalWork
 from pyplay.state.removal.orphans.memberships import is_still_revoked
 from pyplay.state.removal.rolling_prune import reversible, with_pending
 
@@ -82,9 +82,8 @@ def prune(
     if remover.reporter.code or (tasks.code and not tasks.failed_handlers):
         if orphans.has_work:
             cause = "not all tasks were applied" if tasks.code else "the prune of a batch failed"
-            remover.reporter.print_line(
-                f"Nothing {'more ' if remover.recorder.done else ''}was {_verb(remover).lower()}, because {cause}."
-            )
+            subject = "Nothing more" if remover.recorder.done else "Nothing"
+            remover.reporter.print_line(f"{subject} was {_verb(remover).lower()}, because {cause}.")
             name_suspects(remover, orphans.removals, tasks.failed, recording.run)
         code = tasks.code
     else:
@@ -93,7 +92,8 @@ def prune(
         forget_files(remover.ledger, set(orphans.remaining_files))
     if remover.recorder.done or remover.has_run:
         remover.reporter.print_line(f"{_verb(remover)}: {remover.recorder.totals}.")
-    if remover.recorder.done and not (remover.is_rollback or (remover.guard and remover.guard.locked_out)):
+    is_locked_out = remover.guard and remover.guard.locked_out
+    if remover.recorder.done and not (remover.is_rollback or is_locked_out):
         is_rolling = any(removal.rolling_play or removal.notifications.pending for removal in remover.recorder.done)
         command = undo_command(remover.project.request, recording.run, drains=is_rolling)
         remover.reporter.print_line(f"To undo: {command}")
@@ -103,6 +103,7 @@ def prune(
 def _prune_after_plays(
     remover: Remover, playbooks: Sequence[LoadedPlaybook], recording: Recording, orphans: Orphans, tasks: TaskOutcome
 ) -> int:
+    """Remove the `orphans` that no batch of a rolling play has removed, and return the exit code."""
     orphans = _without_outdated(orphans, recording)
     # No host is to change. Without `--prune`, only the releases are recorded, which just drop claims.
     if not orphans.has_work and not orphans.has_failures:
@@ -129,9 +130,11 @@ def _prune_after_plays(
         handlers.runs.workers([RemovalBatch(hosts=[each.claim.host for each in removals], removals=removals)])
 
         def carry_out(removals: Sequence[Removal], earlier: ByHost) -> int:
-            retry = RemovalBatch(hosts=sorted(earlier), removals=list(removals))
-            batches = [retry] if earlier else Schedule(rollouts).batches(removals)
-            handlers.carry_out(batches, lambda batch: handlers.around(batch, earlier))
+            if earlier:  # the hosts whose handlers have failed share one batch
+                batches = [RemovalBatch(hosts=sorted(earlier), removals=list(removals))]
+            else:
+                batches = Schedule(rollouts).batches(removals)
+            handlers.carry_out(batches, lambda batch: handlers.carry_out_batch(batch, earlier))
             return handlers.code
 
         if tasks.failed_handlers:
@@ -164,7 +167,7 @@ def prune_batch(
     store = pending_store(remover.project, remover.console, remover.ledger, recording.stack)
     keep_work_of = RemovalWork(remover, recording.stack, store, recording.run).add(removals)
     store.save()
-    changed = registered_names(remover.project, [claim for removal in removals for claim in removal.claims])
+    changed = registered_variables(remover.project, [claim for removal in removals for claim in removal.claims])
     for host, handlers in pending_of(removals, batch.rollout, {}).items():
         pending.add_for_prune(host, handlers, (name for own_host, name in changed if own_host == host))
     pending.save()
@@ -260,14 +263,14 @@ def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collect
 
 
 def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
-    """Return `orphans` without the claims that a run has wanted since the plan was made.
+    """Return `orphans` without the claims that a run has declared since the plan was made.
 
     Those can only be claims to release: a plan that would remove their resources has been refused as stale.
     """
-    wanted = LastDeclared(recording.ledger, recording.stack)
+    last_declared = LastDeclared(recording.ledger, recording.stack)
 
     def is_outdated(removal: Removal) -> bool:
-        runs = (wanted.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
+        runs = (last_declared.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
         return any(run.serial > recording.planned_serial and run.name != recording.run for run in runs)
 
     current = (
@@ -297,17 +300,17 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
         planned = [unless_superseded(_unless_gone(each, entries.get(each.key), run), states) for each in group]
         applied = (entry for entry in entries.values() if entry.run == run and entry.attributes is not None)
         needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
-        wanted_again = _first_wanted_again(planned, entries, needed, run)
-        if wanted_again is None:
+        non_orphan = _first_non_orphan(planned, entries, needed, run)
+        if non_orphan is None:
             yield from planned
         else:
-            reason = f"{describe(wanted_again.entry)} is no longer an orphan"
+            reason = f"{describe(non_orphan.entry)} is no longer an orphan"
             remover.reporter.report_deviation(
-                wanted_again, f"{scope} no longer matches the plan, and was not pruned: {reason}"
+                non_orphan, f"{scope} no longer matches the plan, and was not pruned: {reason}"
             )
 
 
-def _first_wanted_again(
+def _first_non_orphan(
     removals: Sequence[Removal], entries: Mapping[Key, LedgerEntry], needed: Collection[ResourceId], run: str
 ) -> Removal | None:
     """Return the first of `removals` whose resource is `needed` now, or has changed in the current `entries`."""

@@ -50,22 +50,22 @@ def remaining_files(
         staying = {
             key: entry for key, entry in ledger.entries(machine).items() if entry.claims and key not in ending_keys
         }
-        handlers = {
-            name for each in ending if each.key.scope == machine for claim in each.claims for name in claim.notify
-        }
+        ending_claims = (claim for each in ending if each.key.scope == machine for claim in each.claims)
+        handlers = {name for claim in ending_claims for name in claim.notify}
         handlers -= {name for entry in staying.values() for claim in entry.claims for name in claim.notify}
         for file in files.values():
             key = Key(machine, "path", file.path)
             if key in staying:
                 continue
-            goes = any(Key(machine, *path) in deleted for path in (key.id, *needs_of(key.id, ())))
-            if not goes and (is_removed(file) or handlers & {file.task, file.task.rpartition(" : ")[2]}):
+            is_deleted = any(Key(machine, *path) in deleted for path in (key.id, *needs_of(key.id, ())))
+            task_names = file.task, file.task.rpartition(" : ")[2]  # with and without its role
+            if not is_deleted and (is_removed(file) or not handlers.isdisjoint(task_names)):
                 found.append((machine, file))
     return found
 
 
 def _created_files(ledger: Ledger, stack: str, hosts: Collection[str]) -> Mapping[str, Mapping[str, ObservedFile]]:
-    """Return the files of commands by machine and path. One that only a `creates` option tells of has no address."""
+    """Return the files of commands by machine and path. One that is known only from `creates` has no address."""
     by_machine: defaultdict[str, dict[str, ObservedFile]] = defaultdict(dict)
     for each in (path for record in read_records(ledger, stack) for path in record.command_paths):
         if each.host in hosts and each.option == "creates" and each.path:

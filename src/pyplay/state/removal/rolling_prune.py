@@ -77,14 +77,15 @@ def _safe_play(plan: Plan, trace: Trace, host: str) -> str:
 
 
 def reversible(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool] = lambda _: True) -> list[Removal]:
-    """Return the allowed `removals` that change a host, that an undo rolls back whole, and that wait for no other."""
+    """Return the allowed `removals` that change a host, that an undo reverts whole, and that wait for no other."""
     keys = {removal.key for removal in _unblocked(removals, is_allowed)}
     return [removal for removal in removals if removal.key in keys]
 
 
 def _unblocked(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool]) -> Iterator[Removal]:
+    """Yield the result of `reversible`, machine by machine."""
     for group in by_machine(removal for removal in removals if removal.changes).values():
-        # No undo restores a `loss` or a directory's `contents`, or rolls back the actions `before` and `after`.
+        # No undo restores a `loss` or a directory's `contents`, or reverts the actions `before` and `after`.
         lossy = {each.key for each in group if each.loss or each.probe.contents or each.before or each.after}
         excluded = lossy.union(each.key for each in group if not is_allowed(each))
         graph = RemovalOrder(group)

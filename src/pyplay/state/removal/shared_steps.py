@@ -118,15 +118,21 @@ def confirm(
     for line in cause_lines(console.output, document, operation):
         console.output.line(line)
     has_only_unknown_hosts = remover.hosts.unknown and not removals
-    idle = "not possible, because the hosts are not in the inventory" if has_only_unknown_hosts else "nothing to do"
-    if removals:  # those that the preview does not list
-        idle = "only the ledger to update"
-    totals = totals_text(document) or (f"only {other_work} to run" if other_work else idle)
+    if other_work:
+        fallback = f"only {other_work} to run"
+    elif removals:  # those that the preview does not list
+        fallback = "only the ledger to update"
+    elif has_only_unknown_hosts:
+        fallback = "not possible, because the hosts are not in the inventory"
+    else:
+        fallback = "nothing to do"
+    totals = totals_text(document) or fallback
     if refusal:
         console.output.line(refusal)
         return FAILED
     console.output.line(f"{operation.capitalize()}: {totals}.")
-    if left := not_undone(removals) if operation == "undo" else ():
+    left = not_undone(removals) if operation == "undo" else ()
+    if left:
         console.output.line(
             f"The undo is incomplete: {pluralize(len(left), 'change')} will not be undone (exit code {FAILED})."
         )
@@ -139,8 +145,8 @@ def confirm(
 def conclude(remover: Remover, removals: Sequence[Removal], operation: str, *, ran_handlers: bool = False) -> int:
     """Print the totals of `removals`, which have been carried out, and return the exit code."""
     left = not_undone(removals) if operation == "undo" else ()
-    quiet = [removal for removal in removals if removal.is_action and not has_reported_change(removal)]
-    for heading, named in ("Not undone", left), ("Possibly not undone", quiet):
+    unreported_actions = [removal for removal in removals if removal.is_action and not has_reported_change(removal)]
+    for heading, named in ("Not undone", left), ("Possibly not undone", unreported_actions):
         hosts: defaultdict[str, list[str]] = defaultdict(list)
         for scope, group in by_scope(named).items():
             hosts[join_names([*dict.fromkeys(map(_name_of, group))], 20)].append(scope)

@@ -3,7 +3,7 @@
 It locks the hosts, has `run_undo` choose the removals, *probes* them by trying them in check mode, shows them, gets
 approval, and carries them out.
 
-A *stack* is one playbook's share of the ledger, and a *scope* is the machine or server that has a resource.
+A *stack* is one playbook's part of the ledger, and a *scope* is the machine or server that has a resource.
 """
 
 from __future__ import annotations
@@ -32,8 +32,8 @@ from pyplay.state.recording.controller.undone_runs import (
 )
 from pyplay.state.recording.worker.protection import check_removals, refuse
 from pyplay.state.removal.common.batches import combined, playbook_rollouts
-from pyplay.state.removal.common.dispositions import keep_needed
-from pyplay.state.removal.common.selection import PRE_POST_OPTION
+from pyplay.state.removal.common.dispositions import keep_needed, keeps_change
+from pyplay.state.removal.common.suggested_commands import PRE_POST_OPTION
 from pyplay.state.removal.execute.actions import with_actions
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
@@ -50,7 +50,10 @@ from pyplay.state.removal.shared_steps import (
     settle_applies,
     unsettled,
 )
-from pyplay.state.removal.undo.choice import (
+from pyplay.state.removal.undo.file_restore import BLOCKED, FileRestore
+from pyplay.state.removal.undo.observed import without_restored
+from pyplay.state.removal.undo.renames import also_claimed_at, earlier_addresses
+from pyplay.state.removal.undo.run_selection import (
     advice_to_undo_another,
     check_can_be_undone,
     check_own_run,
@@ -59,9 +62,6 @@ from pyplay.state.removal.undo.choice import (
     playbooks_of_run,
     unrecorded_after,
 )
-from pyplay.state.removal.undo.file_restore import BLOCKED, FileRestore
-from pyplay.state.removal.undo.observed import without_restored
-from pyplay.state.removal.undo.renames import also_claimed_at, earlier_addresses
 from pyplay.state.removal.undo.run_undo import RunUndo, not_undone
 
 if TYPE_CHECKING:
@@ -76,7 +76,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.run import LoadedPlaybook
 
 
-_UNTRIED = "Restoring a resource may still fail. If so, undo continues with the others."
+_MAY_STILL_FAIL = "Restoring a resource may still fail. If so, undo continues with the others."
 
 
 @contextmanager
@@ -138,7 +138,7 @@ def open_lockout_undo(
 
 
 class UndoOperation:
-    """The undo of `run` in the locked `scopes`. Making it probes the hosts. With `playbooks`, it runs handlers.
+    """The undo of `run` in the locked `scopes`. The constructor probes the hosts. With `playbooks`, it runs handlers.
 
     Attributes:
         reverted_hosts: The hosts of the undo, once it has been carried out without a failure.
@@ -155,27 +155,24 @@ class UndoOperation:
         playbooks: Sequence[LoadedPlaybook],
         drains: bool = False,
     ) -> None:
-        self.remover, self._run, self.stack, self._changes, self._playbooks = remover, run, stack, changes, playbooks
+        self.remover = remover
+        self.stack = stack
+        self._run = run
+        self._changes = changes
+        self._playbooks = playbooks
         self.reverted_hosts: Collection[str] = ()
-        request = remover.project.request
         self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.hosts.covers(claim)]
         self._completed = self._completed_hosts()
-        removals = _undo_removals(remover, changes, scopes, self._completed, with_data=request.with_data)
+
+        with_data = remover.project.request.with_data
+        decided = _undo_removals(remover, changes, scopes, self._completed, with_data=with_data)
         remover.reporter.print_line(f"Run {run.name} of {stack}, by {run.who}.")
-        removals = remover.shared.keep_aliased(removals)
-        probed = changes.completed(probe(remover, removals, diff=request.diff), partial(read_states, remover))
-        gone = {each.key for each in probed if each.gone}
-        put_back = with_all_handlers(each for each in removals if each.changes and each.key in gone)
-        due = {each.key: each.notifications.handlers for each in put_back}
-        probed = [
-            each.with_notifications(handlers=due.get(each.key, each.notifications.handlers))
-            for each in with_all_handlers(probed)
-        ]
-        self._removals = with_actions(probed, undoing=True)
+        self._removals, manually_reverted = self._probe(decided)
+
         self._handlers = RemovalHandlers(remover, stack, playbooks)
-        self._handlers.put_back = put_back
+        self._handlers.manually_reverted = manually_reverted
         self._handlers.other_work.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
-        if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
+        if run.loaded is None:  # the run has not recorded loads, so any command may have loaded an earlier change
             self._handlers.other_work.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
         self._add_loads_of_earlier_tasks()
         self._handlers.runs.undone = self._claims
@@ -188,8 +185,26 @@ class UndoOperation:
         idle = self._completed.difference(self._pending)
         actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.hosts.covers(each.claim)]
         actions = self._batches.without_repeated(each for each in actions if each.claim.host not in idle)
-        shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
-        self._shown = tuple(changes.with_observed_files(shown))
+        if run.undone and not self._pending:  # an earlier undo has listed them
+            actions = []
+        self._shown = tuple(changes.with_observed_files((*self._removals, *actions)))
+
+    def _probe(self, decided: Sequence[Removal]) -> tuple[list[Removal], list[Removal]]:
+        """Return the probed removals with their handlers and actions, and those that somebody has already made."""
+        remover = self.remover
+        decided = remover.shared.keep_aliased(decided)
+        probed = probe(remover, decided, diff=remover.project.request.diff)
+        probed = self._changes.after_probe(probed, partial(read_states, remover))
+
+        # A change that was reverted by hand needs no removal, but still notifies its handlers.
+        gone = {each.key for each in probed if each.gone}
+        manually_reverted = with_all_handlers(each for each in decided if each.changes and each.key in gone)
+        handlers = {each.key: each.notifications.handlers for each in manually_reverted}
+        probed = [
+            each.with_notifications(handlers=handlers.get(each.key, each.notifications.handlers))
+            for each in with_all_handlers(probed)
+        ]
+        return with_actions(probed, undoing=True), manually_reverted
 
     def _completed_hosts(self) -> set[str]:
         """Return the hosts that an earlier undo has completed. `--with-data` may remove what that has left in place."""
@@ -224,26 +239,21 @@ class UndoOperation:
     def _hosts_reverted_manually(self) -> list[str]:
         """Return the hosts whose handlers are notified by a change that is already reverted, and so is not listed."""
         unlisted = {each.key for each in self._removals if each.disposition is Disposition.RELEASE}
-        return sorted(
-            {
-                each.claim.host
-                for each in self._handlers.put_back
-                if each.notifications.handlers and each.key in unlisted
-            }
-        )
+        notifying = (each for each in self._handlers.manually_reverted if each.notifications.handlers)
+        return sorted({each.claim.host for each in notifying if each.key in unlisted})
 
     def _add_loads_of_earlier_tasks(self) -> None:
-        """See to it that a reverted change is loaded again, even if the next apply takes its task's rename back."""
+        """Ensure that a reverted change is loaded again, even if its task has its old name again in the next apply."""
         handlers = self._handlers
         renamed = earlier_addresses(self._run.name, self._removals, self._changes.claims_before)
         earlier = {
             address: olds for address, olds in renamed.items() if task_key(address) in handlers.other_work.loaded
         }
         handlers.other_work.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
-        handlers.put_back = [also_claimed_at(each, earlier) for each in handlers.put_back]
+        handlers.manually_reverted = [also_claimed_at(each, earlier) for each in handlers.manually_reverted]
         self._removals = [also_claimed_at(each, earlier) for each in self._removals]
 
-    def _cut_off_lines(self) -> Iterator[str]:
+    def _unrecorded_action_lines(self) -> Iterator[str]:
         """Yield a line with the actions that the run may have begun without recording them, if there are any."""
         recorded = {removal.claim.name for removal in self._shown if removal.is_action}
         if names := [name for name in self._run.open_actions if name not in recorded]:
@@ -255,10 +265,10 @@ class UndoOperation:
     def _notes(self, *, ask: bool) -> Iterator[str]:
         yield from self.remover.hosts.notes()
         if any(each.returns and each.changes for each in self._removals):
-            yield _UNTRIED
+            yield _MAY_STILL_FAIL
         yield from interrupted_before(self.remover.ledger, self._run)
         yield from unrecorded_after(self.remover.ledger, self._run, {claim.host for claim in self._claims})
-        yield from self._cut_off_lines()
+        yield from self._unrecorded_action_lines()
         yield from self._changes.notes(self._shown)
         if completed := sorted(self._completed.intersection(claim.host for claim in self._claims)):
             yield f"An earlier undo already rolled back {join_names(completed)}."
@@ -296,7 +306,8 @@ class UndoOperation:
     def _show(self, *, ask: bool) -> int | None:
         if blocking := self._changes.blocking(self._removals):
             return confirm(self.remover, Orphans(removals=blocking, prunes=True), "undo", ask=ask, refusal=BLOCKED)
-        problems, refusal = list[str](), ""
+        problems: list[str] = []
+        refusal = ""
         if self._playbooks:
             dry_run = self._batches.dry_run()
             problems += dry_run.lines()
@@ -305,7 +316,7 @@ class UndoOperation:
                 refusal = f"Nothing was undone. Correct the playbook, pass missing variables with -e, or omit {option}."
         notes = (*self._notes(ask=ask), *problems)
         orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
-        has_work = bool(self._playbooks) or not all(map(_is_left, self._shown))
+        has_work = bool(self._playbooks) or not all(map(keeps_change, self._shown))
         return confirm(
             self.remover, orphans, "undo", ask=ask and has_work, other_work=self._other_work, refusal=refusal
         )
@@ -323,7 +334,7 @@ class UndoOperation:
             if remover.hosts.unknown:  # the preview has said that they are not in the inventory
                 return FAILED
             cause = "changed no resource on the selected hosts"
-        elif self._removals and all(map(_is_left, self._removals)) and not self._completed:
+        elif self._removals and all(map(keeps_change, self._removals)) and not self._completed:
             cause = "has no change that can be reverted now"
         else:
             return 0
@@ -354,9 +365,11 @@ class UndoOperation:
             shown = self._batches.repeat_restarts(self._shown)
             remover.reporter.history.add_left(not_undone(shown))
             if self._run.loaded is not None:
-                self._handlers.other_work.end_unloaded((*remover.recorder.done, *self._handlers.put_back))
+                self._handlers.other_work.discard_unneeded_loads(
+                    (*remover.recorder.done, *self._handlers.manually_reverted)
+                )
             self._handlers.other_work.report(hosts)
-        for line in self._cut_off_lines():
+        for line in self._unrecorded_action_lines():
             remover.reporter.print_line(line)
         code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))
         unsettled_code = report_unsettled(remover, stack, self._run.name)
@@ -383,10 +396,6 @@ class UndoOperation:
             amend(remover.ledger, self._run.name, undone_hosts=sorted(hosts))
 
 
-def _is_left(removal: Removal) -> bool:
-    return removal.disposition is Disposition.KEEP and not removal.gone
-
-
 def _undo_removals(
     remover: Remover, changes: RunUndo, scopes: Iterable[str], completed: Collection[str], *, with_data: bool
 ) -> list[Removal]:
@@ -406,16 +415,17 @@ def _undo_removals(
         removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
         objections = list(check_removals(removed, entries, "undo"))
         if objections and remover.undoes_lockout:  # a refusal would cost the login
-            decided, objections = _sparing_protected(decided, entries), []
+            decided, objections = _keep_protected(decided, entries), []
         removals += decided
         errors += objections
     refuse(errors)
     return removals
 
 
-def _sparing_protected(decided: Iterable[Removal], entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
+def _keep_protected(decided: Iterable[Removal], entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
     """Return `decided`, changed to keep the resources that have `prevent_destroy`, and what they need."""
-    removals, spared = {removal.key: removal for removal in decided}, list["LedgerEntry"]()
+    removals = {removal.key: removal for removal in decided}
+    spared: list[LedgerEntry] = []
     for key, removal in removals.items():
         if removal.disposition is Disposition.REMOVE and any(check_removals([removal], entries, "undo")):
             removals[key] = replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")

@@ -54,7 +54,7 @@ def undo(context, items):
 
 
 def restore_mark(context: object, item: dict) -> str:
-    """Give a package that has come back the mark that apt had for it, which decides what an autoremove takes."""
+    """Give a reinstalled package the mark that apt had for it, which decides what an autoremove takes."""
     is_automatic = item["id"] in deb.DpkgDatabase().automatic()
     if is_automatic != item["kept"]["automatic"]:
         context.module.run_command(["apt-mark", "manual" if is_automatic else "auto", item["id"]], check=True)
@@ -173,7 +173,7 @@ class Dpkg:
         return self.database.known(identity.partition(":")[0] + "\n")[identity]["Version"]
 
     def undo_data(self, identity: str) -> dict:
-        """Return what a package needs to come back as it is, besides its version."""
+        """Return what a package needs to be reinstalled as it is, besides its version."""
         return {"automatic": identity in self.automatic}
 
     def unavailable(self, identities: list) -> list:
@@ -181,7 +181,7 @@ class Dpkg:
         return self.database.unavailable(self.context.module, identities)
 
     def purged(self, item: dict) -> str:
-        """Return what a purge deletes that installing the package does not bring back, or ""."""
+        """Return what a purge deletes that installing the package does not restore, or ""."""
         is_forced = item["with_data"] and not self._reason_not_to_purge(item)
         return (
             "its configuration and data are lost"
@@ -295,7 +295,7 @@ class Rpm:
 
     @staticmethod
     def undo_data(_identity: str) -> dict:
-        """Return nothing: a package comes back by its version alone."""
+        """Return nothing: a package is reinstalled by its version alone."""
         return {}
 
     def unavailable(self, identities: list) -> list:
@@ -307,7 +307,7 @@ class Rpm:
         return [identity for identity in identities if self.versions[identity][0] not in offered]
 
     def purged(self, item: dict) -> str:
-        """Return the edits of configuration files, which installing the package does not bring back, or ""."""
+        """Return the edits of configuration files, which installing the package does not restore, or ""."""
         form = "[%{FILEFLAGS:fflags} %{FILEDIGESTS} %{FILENAMES}\\n]"
         rows = _CONFIGURATION.findall(self._run("-q", "--qf", form, *self.versions[item["id"]])[1])
         saved = [self.root + path + ".rpmsave" for digest, path in rows if self._is_edited(self.root + path, digest)]
@@ -345,7 +345,7 @@ class Rpm:
         return {identity: dependents for identity, dependents in users.items() if identity in to_remove}
 
     def simulate(self, identities):
-        """Return the packages that a removal affects, and those that a user has asked for.
+        """Return the packages that a removal affects, and those that a user has installed by name.
 
         Raises LeftInPlace if the removal is refused.
         """

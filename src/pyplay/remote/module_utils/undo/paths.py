@@ -110,7 +110,7 @@ def _restore(target: OpenPath, item: dict) -> str:
 
 
 def _make_directory(target: OpenPath, item: dict) -> str:
-    """Bring back a directory. It may have come back with a package, and then only gets its attributes."""
+    """Recreate a directory. If a reinstalled package has done that, it only gets its attributes."""
     if target.file_stat is not None:
         if not stat.S_ISDIR(target.file_stat.st_mode):
             raise Changed

@@ -115,7 +115,7 @@ class UndoRecorder:
                 entry["kept"] = undo_data
 
     def _lost_attributes(self, entry: dict) -> str:
-        """Return the attributes that the path `entry`, or the file of the part `entry`, loses for good."""
+        """Return the attributes that the path `entry`, or the file of the part `entry`, loses permanently."""
         if entry["kind"] == "path" and entry["change"] == "remove":
             return ", ".join(ownership.only_root_can_set(entry["before"]).values())
         if entry["kind"] == "path" and entry["before"]:

@@ -18,7 +18,7 @@ The argument `items` lists the resources. Each item has these keys:
 - `force`: whether it is removed even if it has changed.
 - `existing`: whether it existed before the first apply. Such a path stays if a package ships it.
 - `is_inexact`: whether a role, a task or a pattern names such a resource, and not its exact key.
-- `returns`: whether it comes back after a removal.
+- `returns`: whether it is recreated after a removal.
 - `options`: for a package, the options of its task that configure dnf.
 - `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
 - `diff`: whether check mode reports how the text of the file changes.

@@ -1,4 +1,4 @@
-"""Complete a user that the module `user` has brought back. `revert` lists the keys of an `item`."""
+"""Complete a user that the module `user` has recreated. `revert` lists the keys of an `item`."""
 
 from typing import Any
 

@@ -2,13 +2,13 @@
 
 Suppose that a directory and a file in it are orphans:
 
-1. `rules` finds the `undo` table of the module that has made each.
+1. `undo_rules` finds the `undo` table of the module that has made each.
 2. `dispositions` decides for each whether it is removed, restored, forgotten or kept.
 3. `needs` says that the file needs the directory. So if the file is kept, `retention` keeps the directory.
 4. `aliases` keeps both if tasks still manage them under another inventory name of the same machine.
    `replicated` does the same for a database account that another host declares.
 5. `order` puts the file first, and `batches` assigns both to their host's batch.
 
-`undo_data` reads what the ledger has saved of a former state. `selection` and `stack_notes` tell the user how to remove
-what stays.
+`undo_data` reads what the ledger has saved of a former state. `suggested_commands` and `stack_notes` tell the user how
+to remove what stays. `services` and `paths` classify resources for all of these.
 """

@@ -39,10 +39,10 @@ def can_log_in(user: LedgerEntry) -> bool:
 def grants_access(ledger: Ledger, entry: LedgerEntry) -> bool:
     """Whether the resource of `entry` lets somebody in, and its tasks have declared it and not merely adjusted it."""
     kind = entry.key.kind
-    is_login_file = kind in ("path", "part") and (
-        lists_logins(entry.key.id) or _PASSWORD_FILE.search(entry.key.id.file)
-    )
-    if entry.attributes is None or not (kind in _BY_KIND or kind == "user" or is_login_file):
+    is_file_or_line = kind in ("path", "part")
+    is_login_file = is_file_or_line and (lists_logins(entry.key.id) or _PASSWORD_FILE.search(entry.key.id.file))
+    may_grant_access = kind in _BY_KIND or kind == "user" or is_login_file
+    if entry.attributes is None or not may_grant_access:
         return False
     claims = [claim for claim in entry.last_claims if claim.present and not (claim.implied or claim.handler)]
     if not claims:

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.steps import Plan
 
 
-class _Demand(NamedTuple):
+class _ManagedResource(NamedTuple):
     """A resource that is still managed, and its dependencies. `manager` says by whom, in words for the user."""
 
     key: Key
@@ -38,8 +38,8 @@ def keep_shared(
     The ledger keeps separate entries for each name. A resource must not be removed under one name while a task still
     manages it under another.
 
-    Say that `web1` and `db1` are one machine, and the plays of both install `rsync`. Dropping it from the first play
-    makes it an orphan of `web1`, but the package must stay.
+    For example, `web1` and `db1` are one machine, and the plays of both install `rsync`. Dropping it from the first
+    play makes it an orphan of `web1`, but the package must stay.
 
     `names` are the names of one machine. `entries(name)` returns the ledger's entries for a name.
     """
@@ -48,7 +48,7 @@ def keep_shared(
         return removals
     by_key = {removal.key: removal for removal in removals}
     recorded = (entry for name in sorted(names) for entry in entries(name).values())
-    managers = _managers_by_resource([*_planned_demands(plan, names), *_recorded_demands(recorded, by_key)])
+    managers = _managers_by_resource([*_managed_in_plan(plan, names), *_managed_in_ledger(recorded, by_key)])
     kept: list[LedgerEntry] = []
     for removal in changing:
         manager_by_name = managers.get(removal.key.id, {})
@@ -61,10 +61,10 @@ def keep_shared(
     return list(by_key.values())
 
 
-def _managers_by_resource(demands: Iterable[_Demand]) -> dict[ResourceId, dict[str, str]]:
+def _managers_by_resource(resources: Iterable[_ManagedResource]) -> dict[ResourceId, dict[str, str]]:
     """Return who manages or needs each resource, by the inventory name under which they do."""
     managers: defaultdict[ResourceId, dict[str, str]] = defaultdict(dict)
-    for key, needs, manager in demands:
+    for key, needs, manager in resources:
         # Parent directories need no protection, because the host refuses to remove a directory that is not empty.
         other_needs = [need for need in needs if not key.identity.startswith(need.identity + "/")]
         for resource in (key.id, *other_needs):
@@ -72,7 +72,7 @@ def _managers_by_resource(demands: Iterable[_Demand]) -> dict[ResourceId, dict[s
     return managers
 
 
-def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Demand]:
+def _managed_in_plan(plan: Plan | None, names: Collection[str]) -> Iterator[_ManagedResource]:
     """Yield what the tasks of `plan` manage under one of `names`. Destroy and undo have no plan."""
     if plan is None:
         return
@@ -83,13 +83,13 @@ def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Dem
                     continue
                 key = key_of(host, step, resource)
                 if key.scope in names:
-                    yield _Demand(key, resource.needs, "a task")
+                    yield _ManagedResource(key, resource.needs, "a task")
 
 
-def _recorded_demands(entries: Iterable[LedgerEntry], removals: Mapping[Key, Removal]) -> Iterator[_Demand]:
+def _managed_in_ledger(entries: Iterable[LedgerEntry], removals: Mapping[Key, Removal]) -> Iterator[_ManagedResource]:
     """Yield the resources that still have a claim after `removals`."""
     for entry in entries:
         ending = removals[entry.key].claims if entry.key in removals else ()
         stacks = [claim.stack for claim in other_claims(entry, ending) if claim.present and not claim.implied]
         if stacks:
-            yield _Demand(entry.key, entry.needs, f"the stack {stacks[-1]}")
+            yield _ManagedResource(entry.key, entry.needs, f"the stack {stacks[-1]}")

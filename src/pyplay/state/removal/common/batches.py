@@ -48,7 +48,7 @@ class HostTask(NamedTuple):
 class RemovalBatch:
     """The `removals` that are made together, and the `tasks` that need a batch for another reason.
 
-    `hosts` leaves out the hosts for which only the ledger changes. `rollout` is that of the play, if it is rolling.
+    `hosts` omits the hosts for which only the ledger changes. `rollout` is that of the play, if it is rolling.
     """
 
     rollout: Rollout = field(default_factory=Rollout)
@@ -64,7 +64,7 @@ class RemovalBatch:
         return {*self.hosts, *notified, *(removal.machine for removal in self.removals if removal.changes)}
 
     def without(self, hosts: Collection[str]) -> RemovalBatch:
-        """Return this batch without the share of `hosts`."""
+        """Return this batch without `hosts` and their removals."""
         return replace(
             self,
             hosts=[host for host in self.hosts if host not in hosts],
@@ -73,10 +73,18 @@ class RemovalBatch:
         )
 
 
-class _Place(NamedTuple):
-    """The position of a batch. Batches run in the order of these values."""
+class _Position(NamedTuple):
+    """The position of a batch. Batches run in the order of these values.
 
-    stage: int  # minus the number of the rolling play, or of the last one before a play that is not rolling
+    Attributes:
+        stage: The number of the batch's rolling play, or else of the last rolling play before its own. It is negated,
+            since the plays are taken in reverse order.
+        is_rolling: Whether the batch belongs to that rolling play.
+        has_succeeded: False for the hosts that have failed in the run, so that those come first.
+        number: The number of the batch in its play.
+    """
+
+    stage: int
     is_rolling: bool = False
     has_succeeded: bool = False
     number: int = 0
@@ -111,75 +119,82 @@ class Schedule:
         removals = [each for each in removals if each.claim.host not in unreachable or each.machine not in unreachable]
         tasks = [task for task in tasks if task.host not in unreachable]
         active = {each.key: self._task_of(each) for each in removals if _affects_host(each)}
-        places = self._places({*active.values(), *tasks})
-        batches: defaultdict[_Place, RemovalBatch] = defaultdict(RemovalBatch)
-        last_places: dict[str, _Place] = {}  # by host
-        for task, place in sorted(places.items(), key=lambda pair: (pair[1], pair[0])):
-            batch, rollout = batches[place], self.rollout_at(task.address)
-            if last_places.get(task.host) != place:
+        positions = self._positions({*active.values(), *tasks})
+        batches: defaultdict[_Position, RemovalBatch] = defaultdict(RemovalBatch)
+        last_positions: dict[str, _Position] = {}  # by host
+        for task, position in sorted(positions.items(), key=lambda pair: (pair[1], pair[0])):
+            batch, rollout = batches[position], self.rollout_at(task.address)
+            if last_positions.get(task.host) != position:
                 batch.hosts.append(task.host)
-            last_places[task.host] = place
+            last_positions[task.host] = position
             batch.tasks.add(task)
-            batch.throttle = min(filter(None, (batch.throttle, rollout.throttle)), default=0)
+            batch.throttle = _strictest_throttle(batch.throttle, rollout.throttle)
             if rollout.is_rolling:
                 batch.rollout = rollout
-        last = max(batches, default=_Place(0))
-        own_places = {
-            each.key: places[active[each.key]] if each.key in active else last_places.get(each.claim.host, last)
-            for each in removals
-        }
-        delayed = dict(_delays(removals, own_places)) if len(batches) > 1 else {}
+        last = max(batches, default=_Position(0))
+        own_positions = {key: positions[task] for key, task in active.items()}
         for removal in removals:
-            batches[delayed.get(removal.key, own_places[removal.key])].removals.append(removal)
-        return [batches[place] for place in sorted(batches)] or [RemovalBatch()]
+            if removal.key not in active:  # it changes only the ledger, and joins its host's last batch
+                own_positions[removal.key] = last_positions.get(removal.claim.host, last)
+        delayed = dict(_delays(removals, own_positions)) if len(batches) > 1 else {}
+        for removal in removals:
+            batches[delayed.get(removal.key, own_positions[removal.key])].removals.append(removal)
+        return [batches[position] for position in sorted(batches)] or [RemovalBatch()]
 
-    def _places(self, tasks: Collection[HostTask]) -> dict[HostTask, _Place]:
+    def _positions(self, tasks: Collection[HostTask]) -> dict[HostTask, _Position]:
+        """Return the position of the batch of each of `tasks`."""
         by_play: defaultdict[str, list[HostTask]] = defaultdict(list)
         for task in tasks:
             by_play[self.rollout_at(task.address).play].append(task)
         rolling = [rollout for play, rollout in self._rollouts.items() if rollout.is_rolling and play in by_play]
-        places: dict[HostTask, _Place] = {}
-        by_host: defaultdict[str, set[_Place]] = defaultdict(set)  # the places of each host in rolling plays
+        positions: dict[HostTask, _Position] = {}
+        by_host: defaultdict[str, set[_Position]] = defaultdict(set)  # the positions of each host in rolling plays
         for rollout in rolling:
             own = by_play.pop(rollout.play)
             unlisted = sorted({task.host for task in own}.difference(rollout.hosts))  # such as a host that has left
             batches = replace(rollout, hosts=[*rollout.hosts, *unlisted]).batches()
             numbers = {host: number for number, hosts in enumerate(batches) for host in hosts}
             for task in own:
-                places[task] = _Place(
+                positions[task] = _Position(
                     stage=-self._numbers[rollout.play],
                     is_rolling=True,
                     has_succeeded=task.host not in self._failed,
                     number=numbers[task.host],
                 )
-                by_host[task.host].add(places[task])
+                by_host[task.host].add(positions[task])
         for play, own in by_play.items():
             number = self._numbers.get(play, len(self._numbers))  # a play that is not known counts as the last
-            earlier = max(
-                (self._numbers[each.play] for each in rolling if self._numbers[each.play] <= number), default=0
-            )
+            rolling_numbers = (self._numbers[each.play] for each in rolling)
+            last_rolling = max((each for each in rolling_numbers if each <= number), default=0)
+            shared = _Position(stage=-last_rolling)
             for task in own:
-                # It joins its host's next batch in a rolling play, or else the last one.
-                following = (place for place in by_host[task.host] if place > _Place(-earlier))
-                places[task] = min(following, default=max(by_host[task.host], default=_Place(-earlier)))
-        return places
+                # It joins its host's next batch in a rolling play, or else the last one, or else the shared batch.
+                following = (position for position in by_host[task.host] if position > shared)
+                last = max(by_host[task.host], default=shared)
+                positions[task] = min(following, default=last)
+        return positions
+
+
+def _strictest_throttle(*throttles: int) -> int:
+    """Return the lowest of `throttles`. A throttle of 0 is no limit."""
+    return min(filter(None, throttles), default=0)
 
 
 def _affects_host(removal: Removal) -> bool:
     return removal.changes or bool(removal.notifications.handlers) or removal.disposition is Disposition.FAIL
 
 
-def _delays(removals: Sequence[Removal], places: Mapping[Key, _Place]) -> Iterator[tuple[Key, _Place]]:
+def _delays(removals: Sequence[Removal], positions: Mapping[Key, _Position]) -> Iterator[tuple[Key, _Position]]:
     """Yield the removals that must wait for a later batch, as a shared directory does for the last host's file."""
     for group in by_machine(removal for removal in removals if removal.changes).values():
-        if len({places[removal.key] for removal in group}) == 1:
+        if len({positions[removal.key] for removal in group}) == 1:
             continue
         graph = RemovalOrder(group)
-        for removal in sorted(group, key=lambda each: places[each.key], reverse=True):
+        for removal in sorted(group, key=lambda each: positions[each.key], reverse=True):
             graph.hold_up(removal)
         for removal in group:
-            if (cause := graph.waits_for(removal)) and places[cause.key] > places[removal.key]:
-                yield removal.key, places[cause.key]
+            if (cause := graph.waits_for(removal)) and positions[cause.key] > positions[removal.key]:
+                yield removal.key, positions[cause.key]
 
 
 def batch_notes(batches: Sequence[RemovalBatch], operation: str) -> Iterator[str]:
@@ -196,7 +211,7 @@ def combined(preferred: Iterable[Rollout], others: Iterable[Rollout]) -> list[Ro
     for other in others:
         own = by_play.setdefault(other.play, other)
         chosen = own if own.is_rolling else other
-        by_play[other.play] = replace(chosen, throttle=min(filter(None, (own.throttle, other.throttle)), default=0))
+        by_play[other.play] = replace(chosen, throttle=_strictest_throttle(own.throttle, other.throttle))
     return list(by_play.values())
 
 
@@ -204,6 +219,11 @@ def playbook_rollouts(project: Project, plays: Sequence[Play]) -> list[Rollout]:
     """Return the rollouts that `plays` would have now, on the whole inventory. No host is contacted."""
     variables = LazyVariables(project, plays)
     return [_expected_rollout(project, play, Renderer(variables, play)) for play in plays]
+
+
+def current_schedule(project: Project) -> Schedule:
+    """Return the schedule of the plays that `project` has loaded."""
+    return Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
 
 
 def _expected_rollout(project: Project, play: Play, renderer: Renderer) -> Rollout:

@@ -52,9 +52,9 @@ def own_disposition(
     """Return the removal for a resource, assuming that nothing else needs it.
 
     For `pyplay undo`, `entry` has only the changes of one run, and `undone` is the ledger's own entry. The resource may
-    then be rolled back to an earlier version.
+    then be restored to an earlier version.
     """
-    # The first claim says how the resource is removed. It is the oldest of those that want the resource to exist.
+    # The first claim says how the resource is removed. It is the oldest of those that declare the resource as present.
     ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
     rule = rules(entry, ordered[0])
     if undone is None:
@@ -86,9 +86,8 @@ def left_in_place(removal: Removal, reason: str, removable_with: tuple[str, ...]
     """
     is_side_effect = removal.is_implied and removal.entry.ownership is not Ownership.OWNED
     remains = not (removal.has_destroy_false or is_side_effect)
-    return replace(removal, disposition=Disposition.FORGET, reason=reason, remains=remains).with_advice(
-        removable_with=removable_with
-    )
+    forgotten = replace(removal, disposition=Disposition.FORGET, reason=reason, remains=remains)
+    return forgotten.with_advice(removable_with=removable_with)
 
 
 def _options_to_remove(removal: Removal) -> tuple[str, ...] | None:
@@ -134,7 +133,7 @@ def as_existing(removal: Removal) -> Removal:
 
 
 def unless_superseded(removal: Removal, states: Mapping[ResourceId, Attributes | None]) -> Removal:
-    """Return `removal`, changed so that it does nothing if the tasks of the same apply take away what it works on.
+    """Return `removal`, changed so that it does nothing if a task of the same apply removes what it needs.
 
     That is the file of a line, a directory above a path, or the user as whom the removal runs. `states` has the
     attributes with which the tasks leave their resources.
@@ -181,6 +180,11 @@ def describe(entry: LedgerEntry) -> str:
     return resource_name(entry.key.kind, entry.label)
 
 
+def keeps_change(removal: Removal) -> bool:
+    """Whether `removal` keeps a change that is still on the host."""
+    return removal.disposition is Disposition.KEEP and not removal.gone
+
+
 def waiting_for(cause: Removal) -> str:
     """Return the reason for a removal that is not made because the removal `cause` has failed."""
     return f"blocked by the failure of {describe(cause.entry)}"
@@ -224,7 +228,7 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
 
 
 def lost_as_a_whole(removal: Removal, arguments: ModuleOptions) -> str:
-    """Return what is lost with the resource although an undo repeats the call with `arguments`, or ""."""
+    """Return what removing the resource loses, even if an undo repeats its call with `arguments`, or ""."""
     if removal.rule.data:
         return "its data is lost"
     return "its id and contents are lost" if IDS in arguments else ""

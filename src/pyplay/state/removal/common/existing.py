@@ -3,13 +3,13 @@
 pyplay has no evidence that the playbook made such a resource: deleting a task may also mean "stop managing this". So
 the user names a role, a task or a resource key, and may use `*`. A `*` alone stands for the name of every task.
 
-A role, a task or a pattern stands only for what is known to be safe:
+A role, a task or a pattern matches a resource only if that is known to be safe to remove:
 
 - Its task declares it as a whole. A task that sets the mode of `/etc/sudoers`, adds `www-data` to a group or lists the
-  package iproute2 does not say that those exist for its sake. They need a key with their kind, as `*:package:php*` has.
+  package iproute2 has not created those. They need a key with their kind, as `*:package:php*` has.
 - It is no part of the system, as `/etc/hosts` or a mount is. Those need their exact key.
 
-Only the host knows whether a package or pyplay's login needs a resource. `Removal.matched_by` makes a probe ask.
+Only the host knows whether a package or pyplay's login needs a resource. `Removal.matched_by` has the probe check that.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ class ExistingResources:
 
     def has_key(self, entry: LedgerEntry) -> bool:
         """Whether a name matches the resource, and is a key with its kind."""
-        matching = [name for name in self._names if _spells_out(entry, name)]
+        matching = [name for name in self._names if _is_key_with_kind(entry, name)]
         self._used.update(matching)
         return bool(matching)
 
@@ -104,7 +104,8 @@ class ExistingResources:
         """Return `removal`, changed so that it deletes its resource if the names allow that."""
         entry = removal.entry
         names = [name for name in self._matching(entry) if self._allows(removal, name)]
-        if not (names and removal.stops_managing) or (removal.rule.data and not removal.with_data):
+        keeps_data = removal.rule.data and not removal.with_data
+        if not names or not removal.stops_managing or keeps_data:
             return removal
         matched_by = "" if any(_is_exact_key(entry, name) for name in names) else names[0]
         # If no task has declared the content of a file, the host has nothing to compare it with.
@@ -117,7 +118,7 @@ class ExistingResources:
         The name is that of `role`, or else that of the task. A resource that needs its key gets no advice.
         """
         entry, claim = removal.entry, removal.claim
-        if not removal.remains or entry.ownership is Ownership.OWNED or not self._stays_unnamed(removal):
+        if not removal.remains or entry.ownership is Ownership.OWNED or not self._stays_for_lack_of_name(removal):
             return removal
         task = claim.title if claim.secret else claim.name
         role = "" if claim.secret else role  # the address may hold the secret
@@ -131,10 +132,12 @@ class ExistingResources:
     def _allows(self, removal: Removal, name: str) -> bool:
         """Whether `name`, which matches the resource of `removal`, is precise enough to delete it."""
         entry = removal.entry
-        is_meant = is_declared_whole(self._ledger, entry, removal.claims) or _spells_out(entry, name)
-        return _is_removable(removal) and is_meant and (_is_exact_key(entry, name) or _is_safe(removal, name))
+        is_meant = is_declared_whole(self._ledger, entry, removal.claims) or _is_key_with_kind(entry, name)
+        if not (is_meant and _is_removable(removal)):
+            return False
+        return _is_exact_key(entry, name) or _is_safe(removal, name)
 
-    def _stays_unnamed(self, removal: Removal) -> bool:
+    def _stays_for_lack_of_name(self, removal: Removal) -> bool:
         """Whether `removal` leaves its resource for lack of a name, and not for a reason that needs its own line."""
         is_data = removal.rule.data and _is_removable(removal)
         return not (is_data or removal.rule.only_with) and not self.applied_to(removal).existing
@@ -212,6 +215,7 @@ def _role_names(entry: LedgerEntry) -> set[str]:
 
 
 def _identities(entry: LedgerEntry) -> set[str]:
+    """Return the spellings of the resource's identity that a user may write."""
     identities = {entry.shown.identity, entry.label}
     if entry.key.kind == "package" and not entry.is_hidden:
         identities.add(entry.key.identity.partition(":")[0])  # without its architecture
@@ -236,7 +240,7 @@ def _is_exact_key(entry: LedgerEntry, name: str) -> bool:
     return has_identity and _matches_key(entry, name)
 
 
-def _spells_out(entry: LedgerEntry, name: str) -> bool:
+def _is_key_with_kind(entry: LedgerEntry, name: str) -> bool:
     """Whether `name` is a key that matches `entry`, with its kind and at least a part of its identity."""
     _, has_kind, identity = name.partition(f":{entry.key.kind}:")
     return bool(has_kind and identity.strip("*/:")) and _matches_key(entry, name)

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 class Edge(IntEnum):
-    """Why one removal comes before another. Where edges contradict each other, those that are listed first give way."""
+    """Why one removal comes before another. Of two edges that contradict each other, the later one here wins."""
 
     CAME_WITH = auto()  # a resource, before what came along with it
     STAGE = auto()  # a removal, before those of the later `Stage`s
@@ -43,7 +43,7 @@ class Edge(IntEnum):
     DEPENDS_ON = auto()  # the resources of a task, before those of the tasks that it depends on
     ENDPOINT = auto()  # a removal at a server or in a cloud, before those on the machine that makes the call
     SERVER = auto()  # a database before its service stops or after that starts, and a service before packages go
-    NEEDS = auto()  # a resource goes before what it needs, and comes back after that
+    NEEDS = auto()  # a resource goes before what it needs, and is restored after that
     COVERS = auto()  # what was written onto a mount, or over a line, before that mount or line
 
 
@@ -113,7 +113,7 @@ class RemovalOrder:
                     pending.append(then)
 
     def waits_for(self, removal: Removal) -> Removal | None:
-        """Return the removal that holds `removal` up, if there is one."""
+        """Return the removal that was not made, and that blocks `removal`, if there is one."""
         if removal.disposition is not Disposition.REMOVE:
             return None
         return self._causes.get(self._numbers[removal.key])
@@ -172,7 +172,7 @@ class RemovalOrder:
                 names = removal.key.identity, removal.key.identity.removesuffix(".service")
                 needs += [unit_files[name] for name in names if name in unit_files]
             for other, needed in self._in_same_scope(removal, needs):
-                if needed.returns:  # what it needs comes back first
+                if needed.returns:  # what it needs is restored first
                     self._add(other, number, Edge.NEEDS)
                 elif other < number and _has_overwritten(needed, removal):
                     self._add(other, number, Edge.COVERS)
@@ -190,10 +190,10 @@ class RemovalOrder:
 
         What was written onto a mount goes before that mount.
         """
-        going = [(number, removal) for number, removal in enumerate(self._removals) if not removal.returns]
+        deleting = [(number, removal) for number, removal in enumerate(self._removals) if not removal.returns]
         link_targets: dict[ResourceId, int] = {}  # each with a dummy node that comes after all links to it
         mounts: dict[ResourceId, int] = {}  # by mount point
-        for number, removal in going:
+        for number, removal in deleting:
             target = removal.entry.link_target
             if target and not is_within(removal.key.identity, target.identity):
                 link_targets[target] = self._dummy(target)
@@ -203,7 +203,7 @@ class RemovalOrder:
                 mounts[ResourceId("path", mount_point)] = number
         if not link_targets and not mounts:
             return
-        for number, removal in going:
+        for number, removal in deleting:
             for path in (removal.key.id, *needs_of(removal.key.id, ())):  # the resource, and the directories above it
                 self._add(link_targets.get(path), number, Edge.NEEDS)
                 if path not in mounts:
@@ -222,35 +222,35 @@ class RemovalOrder:
         databases = sorted(
             (removal.claim.order, number) for number, removal in enumerate(self._removals) if may_need_server(removal)
         )
-        going = [(order, number) for order, number in databases if not self._removals[number].returns]
+        deleting = [(order, number) for order, number in databases if not self._removals[number].returns]
         packages_go = self._dummy("packages go")
-        packages_are_back = self._dummy("packages are back")
+        packages_restored = self._dummy("packages are restored")
         servers_run = self._dummy("servers run")
 
         def gone_from(index: int) -> int:
-            """Return the dummy node that comes after all of `going[index:]`."""
+            """Return the dummy node that comes after all of `deleting[index:]`."""
             return self._dummy("gone from", index)
 
-        for index, (_, number) in enumerate(going):
+        for index, (_, number) in enumerate(deleting):
             self._add(number, packages_go, Edge.SERVER)
             self._add(number, gone_from(index), Edge.SERVER)
             self._add(gone_from(index + 1), gone_from(index), Edge.SERVER)
-        # A database waits for the services to start if it comes back, or was applied before one of them.
+        # A database waits for the services to start if it is recreated, or was applied before one of them.
         last_started = max((removal.claim.order for removal in self._removals if starts_service(removal)), default=-1)
         for order, number in databases:
             if self._removals[number].returns or order <= last_started:
                 self._add(servers_run, number, Edge.SERVER)
         for number, removal in enumerate(self._removals):
             if removal.key.kind == "package" and removal.returns:
-                self._add(number, packages_are_back, Edge.SERVER)
+                self._add(number, packages_restored, Edge.SERVER)
             elif removal.key.kind == "package":
                 self._add(packages_go, number, Edge.SERVER)
             elif removal.key.kind == "service":
-                self._add(packages_are_back, number, Edge.SERVER)
+                self._add(packages_restored, number, Edge.SERVER)
                 if starts_service(removal):
                     self._add(number, servers_run, Edge.SERVER)
                 elif not removal.returns:
-                    first_newer_database = bisect(going, (removal.claim.order, len(self._removals)))
+                    first_newer_database = bisect(deleting, (removal.claim.order, len(self._removals)))
                     self._add(gone_from(first_newer_database), number, Edge.SERVER)
                     self._add(number, packages_go, Edge.SERVER)
 
@@ -295,7 +295,7 @@ def _stage_of(removal: Removal) -> Stage | None:
 
 
 def _has_overwritten(file: Removal, part: Removal) -> bool:
-    """Whether `file` gives the file of `part` its former content back."""
+    """Whether `file` restores the former content of the file of `part`."""
     former = file.former or {}
     applied = file.entry.attributes or {}
     return bool(former) and file.key.identity == part.key.id.file and former.get("content") != applied.get("content")

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 class Replicas:
     """Finds who else needs the resources of `removals`. A prune passes its `plan`.
 
-    `outside_limit` returns the hosts of a claim's play that the command leaves out.
+    `outside_limit` returns the hosts of a claim's play that `--limit` excludes.
     """
 
     def __init__(
@@ -53,9 +53,8 @@ class Replicas:
         kept: list[LedgerEntry] = []
         for removal in self._removals:
             if removal.key in replicated and (reason := self.reason(removal)):
-                by_key[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason).with_advice(
-                    command=command(removal.entry)
-                )
+                keeping = replace(removal, disposition=Disposition.KEEP, reason=reason)
+                by_key[removal.key] = keeping.with_advice(command=command(removal.entry))
                 kept.append(removal.entry)
         keep_needed(by_key, kept)
         return list(by_key.values())
@@ -63,15 +62,16 @@ class Replicas:
     def reason(self, removal: Removal) -> str:
         """Return why other hosts may need the resource of `removal`, or ""."""
         claim = removal.claim
-        task = claim.stack, stable_address(claim.address)
+        address = stable_address(claim.address)
         risk = "if the resource is replicated, removing it here would remove it there too"
         declaring = self._declaring.get(removal.key.id, {})
         if host := next((host for key, host in declaring.items() if key != removal.key), ""):
             return f"a task on {host} still declares this resource; {risk}"
-        if host := self._undecided.get(task[1]):
+        if host := self._undecided.get(address):
             return f"the task may still declare this resource on {host}; {risk}"
         # A task that runs on one host only, as on a cluster's primary, would run on another host without this one.
-        if self._hosts_by_task[task] <= {claim.host} and (others := self._outside_limit(claim)):
+        runs_on_one_host = self._hosts_by_task[claim.stack, address] <= {claim.host}
+        if runs_on_one_host and (others := self._outside_limit(claim)):
             shared = "the task may have created this resource for all hosts of the play"
             return f"{shared}, but --limit excludes {others[0]}; {risk}"
         return ""
@@ -85,18 +85,18 @@ class Replicas:
 
     @cached_property
     def _declaring(self) -> dict[ResourceId, dict[Key, str]]:
-        """For each kind and name, the resources that a task still wants to exist, each with where that task runs."""
+        """By kind and name, the resources that a task still declares as present, and where that task runs."""
         declaring: defaultdict[ResourceId, dict[Key, str]] = defaultdict(dict)
         for host, host_plan in planned_hosts(self._plan) if self._plan else ():
             for step in host_plan.steps:
                 for resource in (*step.resources, *step.outlook.preview):
                     if resource.change is not Change.READ and resource.after is not None:
-                        declaring[resource.id][key_of(host, step, resource)] = _place(host, step.scope)
+                        declaring[resource.id][key_of(host, step, resource)] = _where_it_runs(host, step.scope)
         ending = {removal.key: removal.claims for removal in self._removals}
         for entry in self._entries:
             for claim in other_claims(entry, ending.get(entry.key, ())):
                 if claim.present and not claim.implied:
-                    declaring[entry.key.id].setdefault(entry.key, _place(claim.host, claim.machine))
+                    declaring[entry.key.id].setdefault(entry.key, _where_it_runs(claim.host, claim.machine))
         return declaring
 
     @cached_property
@@ -113,6 +113,6 @@ class Replicas:
         return hosts
 
 
-def _place(host: str, machine: str) -> str:
+def _where_it_runs(host: str, machine: str) -> str:
     """Return the name for where a task of `host` runs: its delegate, unless that is the controller."""
     return host if machine in ("", CONTROLLER) else machine

@@ -69,18 +69,18 @@ class PlannedResources:
 def decide(
     entries: Iterable[LedgerEntry],
     ends: Callable[[LedgerEntry, Claim], bool],
-    wanted: PlannedResources,
+    planned: PlannedResources,
     rules: Rules,
     *,
     with_data: bool,
-    as_asked: Callable[[Removal], Removal] = lambda removal: removal,
+    apply_options: Callable[[Removal], Removal] = lambda removal: removal,
     depends_on: Iterable[tuple[str, str]] = (),
     is_probed: bool = True,
 ) -> list[Removal]:
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
-    `wanted` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
-    removed, too. `as_asked` changes a removal as the user's other options ask. `RemovalOrder` explains `depends_on`.
+    `planned` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
+    removed, too. `apply_options` adjusts a removal to the user's other options. `RemovalOrder` explains `depends_on`.
     Unless the result `is_probed` on the host, the dependencies of a list of packages stay while any of those does.
     """
     by_id = {entry.key.id: entry for entry in entries}
@@ -89,13 +89,14 @@ def decide(
         return []
 
     def removal_of(name: ResourceId) -> Removal:
-        return as_asked(own_disposition(by_id[name], ending[name], rules, with_data=with_data))
+        return apply_options(own_disposition(by_id[name], ending[name], rules, with_data=with_data))
 
     sources = [removal_of(name) for name in by_id if name.kind in ("user", "cron") and ending[name]]
-    companions = {each.key.id: each for source in sources if (each := _companion(source, by_id))}
+    removed_along = (_removed_along_with(source, by_id) for source in sources)
+    companions = {entry.key.id: entry for entry in removed_along if entry}
     for name in companions.keys() - by_id.keys():
         by_id[name], ending[name] = companions[name], companions[name].claims
-    scope = _ScopeDecider(by_id, ending, wanted)
+    scope = _ScopeDecider(by_id, ending, planned)
     orphans: dict[ResourceId, Removal] = {}
     for name in by_id:
         if ending[name] and name not in scope.staying:
@@ -104,15 +105,16 @@ def decide(
     # A resource whose record cannot be decrypted stays, and so does all that it needs.
     sealed = [removal for removal in orphans.values() if removal.sealed]
     scope.staying |= {removal.key.id: removal.claim.stack for removal in sealed}
-    kept = [*sealed, *scope.keep_needed(orphans, _undecided_dependencies(orphans) if is_probed else ())]
+    undecided = _undecided_dependencies(orphans) if is_probed else ()
+    kept = [*sealed, *scope.keep_needed(orphans, undecided)]
     not_kept = {name: removal for name, removal in orphans.items() if name not in scope.staying}
     leaving = {removal.key.id: scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)}
     leaving |= {removal.key.id: removal for removal in attached_to(leaving, by_id.values(), rules)}
     return [*releases, *kept, *in_order(leaving.values(), depends_on)]
 
 
-def _companion(source: Removal, entries: Mapping[ResourceId, LedgerEntry]) -> LedgerEntry | None:
-    """If `source` removes a resource that existed before, return the entry of what `state: absent` would take along.
+def _removed_along_with(source: Removal, entries: Mapping[ResourceId, LedgerEntry]) -> LedgerEntry | None:
+    """If `source` removes a resource that existed before, return the entry of what `state: absent` would also remove.
 
     That is a user's own group, or the file of a cron job if nothing else is in it. Only the task that creates the
     resource reports those, so the ledger usually lacks them.
@@ -179,7 +181,7 @@ def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Remova
     return list(result.values())
 
 
-def task_of(claim: Claim) -> tuple[str, str, str]:
+def stable_task_of(claim: Claim) -> tuple[str, str, str]:
     """Return the stack, the host and the address of the task of `claim`."""
     return claim.stack, claim.host, stable_address(claim.address)
 
@@ -192,14 +194,14 @@ def _undecided_dependencies(orphans: Mapping[ResourceId, Removal]) -> set[Resour
         for name, removal in packages.items()
         if removal.disposition is Disposition.REMOVE and not any(claim.along for claim in removal.claims)
     }
-    tasks = {task_of(claim) for name in dropped for claim in packages[name].claims}  # `along` may be only a sample
-    return {
-        name
-        for name, removal in packages.items()
-        if any(
-            claim.along and (task_of(claim) in tasks or dropped.intersection(claim.along)) for claim in removal.claims
-        )
-    }
+    tasks = {
+        stable_task_of(claim) for name in dropped for claim in packages[name].claims
+    }  # `along` may be only a sample
+
+    def came_with_dropped(claim: Claim) -> bool:
+        return bool(claim.along) and (stable_task_of(claim) in tasks or not dropped.isdisjoint(claim.along))
+
+    return {name for name, removal in packages.items() if any(map(came_with_dropped, removal.claims))}
 
 
 class _ScopeDecider:
@@ -213,19 +215,19 @@ class _ScopeDecider:
         self,
         entries: Mapping[ResourceId, LedgerEntry],
         ending: Mapping[ResourceId, tuple[Claim, ...]],
-        wanted: PlannedResources,
+        planned: PlannedResources,
     ) -> None:
         self._entries = entries
         self._ending = ending
-        self._wanted = wanted
-        self._planned_states = {name: resource.after for name, resource in wanted.resources.items()}
+        self._planned = planned
+        self._planned_states = {name: resource.after for name, resource in planned.resources.items()}
         self._remaining_claims = {name: other_claims(entry, ending[name]) for name, entry in entries.items()}
         self.staying: dict[ResourceId, str] = {}
         for name, claims in self._remaining_claims.items():
             for claim in claims:
-                if claim.present:  # its task wants the resource to exist
+                if claim.present:  # its task declares the resource as present
                     self.staying[name] = claim.stack
-        self.staying |= dict.fromkeys(wanted.resources, _PLANNED_STACK)
+        self.staying |= dict.fromkeys(planned.resources, _PLANNED_STACK)
         # The rest is what `protect_managed` preserves: the parts that stay in each file, and the services.
         parts: defaultdict[str, dict[str, str]] = defaultdict(dict)
         self._relied_on: dict[str, str] = {}  # by file: the latest result of `_relies_on_runs_before` for its parts
@@ -246,7 +248,7 @@ class _ScopeDecider:
 
     def _is_present(self, name: ResourceId) -> bool:
         """Whether the plan leaves the resource `name` in existence, or does not mention it."""
-        planned = self._wanted.resources.get(name)
+        planned = self._planned.resources.get(name)
         return planned is None or planned.after is not None
 
     def releases(self) -> list[Removal]:
@@ -271,7 +273,7 @@ class _ScopeDecider:
         """
         needed = self._keep_dependencies(list(self.staying) if orphans else [], orphans, undecided)
         used: dict[ResourceId, Removal] = {}
-        for name, task in self._wanted.used.items():
+        for name, task in self._planned.used.items():
             if name in orphans and name not in self.staying and orphans[name].disposition is Disposition.REMOVE:
                 used[name] = replace(orphans[name], disposition=Disposition.KEEP, reason=f"the task '{task}' uses it")
         self.staying |= dict.fromkeys(used, _PLANNED_STACK)
@@ -283,7 +285,9 @@ class _ScopeDecider:
         """Keep the orphans that the resources in `pending` need or imply, directly or indirectly."""
         implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
         for name, removal in orphans.items():
-            for claim in () if name in undecided else removal.claims:
+            if name in undecided:
+                continue
+            for claim in removal.claims:
                 for source in claim.along:
                     implied_by[source].append(name)
         implied = PathIndex((f"{name.identity}/", name) for name, orphan in orphans.items() if orphan.claim.implied)
@@ -318,13 +322,13 @@ class _ScopeDecider:
         """Return the orphans that `dependent` needs. Those that are inside its trees are taken out of `implied`."""
         if not self._is_present(dependent):
             return []
-        planned = self._wanted.resources.get(dependent)
-        needs = needs_of(dependent, (planned or self._entries[dependent]).needs)
-        if planned is None:
+        resource = self._planned.resources.get(dependent)
+        needs = needs_of(dependent, (resource or self._entries[dependent]).needs)
+        if resource is None:
             for claim in self._remaining_claims[dependent]:
                 needs.update(users_of(claim.route))
         elif kind_of(dependent.kind).is_tree:
-            needs.update(_files_of_tree(planned, implied))
+            needs.update(_files_of_tree(resource, implied))
 
         def would_harm_dependent(name: ResourceId) -> bool:
             """A dependency may be restored, unless it is the file of which `dependent` is a part."""
@@ -343,7 +347,7 @@ class _ScopeDecider:
             removal = replace(removal, preserved=self._services_and_packages if is_dependency else self._services)
         file = _file_of(removal.key.id)
         files = (file, *(need.identity for need in removal.entry.needs))  # a key's identity has `~USER` for the home
-        if (kind == "sudoers_rule" or kind_of(kind).is_part) and not self._wanted.whole.isdisjoint(files):
+        if (kind == "sudoers_rule" or kind_of(kind).is_part) and not self._planned.whole.isdisjoint(files):
             reason = "another task writes the whole file"
             return Removal(entry=removal.entry, claims=removal.claims, disposition=Disposition.FORGET, reason=reason)
         removal = unless_superseded(removal, self._planned_states)

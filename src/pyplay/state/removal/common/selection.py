@@ -1,46 +1,34 @@
-"""`pyplay destroy --only KEY`, which reverts single resources, and the commands that pyplay suggests to the user.
+"""`pyplay destroy --only KEY`, which reverts single resources.
 
 If a prune has a doubt about `/etc/motd`, it keeps the file. So the user needs a way to say "this one may go":
 
     pyplay destroy site.yml -i hosts --only web1:path:/etc/motd
 
-`removal_command` writes that line for the prune to print. When the user runs it, `Selection` restricts the destroy to
-that file.
+The prune prints that line (see `suggested_commands`). `Selection` then restricts the destroy to that file.
 
 A resource that a prune or destroy gives up on, such as an edited file, is left. Its claims move from
-`LedgerEntry.claims` to `LedgerEntry.ended`, and later prunes and destroys pass it over. `reopened` moves the claims
+`LedgerEntry.claims` to `LedgerEntry.ended`, and later prunes and destroys skip it. `reopened` moves the claims
 back if the user names the resource, its role or its task, or allows its data to go.
 """
 
 from __future__ import annotations
 
-import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key, Ownership
-from pyplay.report.shown import join_names
 from pyplay.state.recording.edit.editing import as_stored, matches, matching_entries
-from pyplay.state.removal.common.dispositions import describe, forced
-from pyplay.state.removal.common.existing import EVERY_TASK, ExistingResources
+from pyplay.state.removal.common.dispositions import forced
+from pyplay.state.removal.common.existing import ExistingResources
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Collection, Iterable, Sequence
 
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import ResourceId
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.request import RunRequest
-    from pyplay.state.plan.model.removals import Orphans, Removal
-
-PRE_POST_OPTION = "--run-pre-post-tasks"
-_LEDGER_OPTIONS = ("vault_id", "vault_password_file", "ask_vault_pass", "workspace")
-_BECOME_OPTIONS = ("become", "become_user", "become_method")
-_HOST_OPTIONS = (
-    "inventory", "module_path", "connection", "user", "private_key", "connection_password_file", "become_password_file",
-    "ask_pass", "ask_become_pass", "extra_vars",
-)  # fmt: skip
+    from pyplay.state.plan.model.removals import Removal
 
 
 class Selection:
@@ -55,7 +43,7 @@ class Selection:
         keys_by_name = {
             name: entry.key for entry in entries for name in (str(entry.shown), entry.shown.pattern, str(entry.key))
         }
-        self._spelled_out = {keys_by_name[name] for name in names if name in keys_by_name}
+        self._exact_keys = {keys_by_name[name] for name in names if name in keys_by_name}
         self._names = {keys_by_name[name]: name for name in names if name in keys_by_name}  # as they are reported
         patterns = [name for name in names if name not in keys_by_name]
         self._existing = ExistingResources(ledger, patterns)
@@ -69,7 +57,7 @@ class Selection:
     def with_force(self, removal: Removal) -> Removal:
         """Return `removal` as `--force` changes it. A pattern takes only what `--prune-existing` would take."""
         is_own = removal.key in self._names and removal.entry.ownership is Ownership.OWNED
-        return forced(removal) if is_own or removal.key in self._spelled_out else self._existing.applied_to(removal)
+        return forced(removal) if is_own or removal.key in self._exact_keys else self._existing.applied_to(removal)
 
     @property
     def named(self) -> Collection[Key]:
@@ -84,10 +72,11 @@ class Selection:
         return any(key in self._names for key in came_with)
 
     def without_new_claims(self, removals: Iterable[Removal]) -> list[Removal]:
-        """Return `removals`, changed so that no later prune removes a named resource unasked.
+        """Return `removals`, changed so that no later prune removes a named resource by itself.
 
-        Say that `--only` names a directory, which has to stay because a managed file is in it. Normally the directory
-        would get a new claim that ties it to the file, and would go when the file goes. Here it keeps its old claim.
+        For example, `--only` names a directory, which has to stay because a managed file is in it. Normally the
+        directory would get a new claim that ties it to the file, and would go when the file goes. Here it keeps its old
+        claim.
         """
         return [replace(removal, new_claim=None) if removal.key in self._names else removal for removal in removals]
 
@@ -95,26 +84,26 @@ class Selection:
         """Return the names given to `--only` whose resources will still have pyplay's changes after `removals`."""
         reverted: set[Key] = set()
         for removal in removals:
-            is_forced = force and removal.key in self._spelled_out
+            is_forced = force and removal.key in self._exact_keys
             if removal.changes or removal.gone or _has_nothing_to_revert(removal.entry, force=is_forced):
                 reverted.add(removal.key)
         # A pattern also matches the resources of hosts outside `--limit`, which have no removal.
-        due = self._spelled_out.union(removal.key for removal in removals)
+        due = self._exact_keys.union(removal.key for removal in removals)
         return [name for key, name in self._names.items() if key in due and key not in reverted]
 
 
 def _has_nothing_to_revert(entry: LedgerEntry, *, force: bool) -> bool:
     if entry.attributes is None:  # the resource does not exist
         return True
-    # pyplay has never changed an observed resource. But `--force` asks to remove it all the same.
+    # pyplay has never changed an observed resource. But `--force` removes it all the same.
     return entry.ownership is Ownership.OBSERVED and not force
 
 
-def reopened(entries: Iterable[LedgerEntry], is_asked_for: Callable[[LedgerEntry, Claim], bool]) -> list[LedgerEntry]:
-    """Return `entries`. A left resource that `is_asked_for` gets its ended claims back, so that it is decided anew."""
+def reopened(entries: Iterable[LedgerEntry], is_requested: Callable[[LedgerEntry, Claim], bool]) -> list[LedgerEntry]:
+    """Return `entries`. A left resource that `is_requested` gets its ended claims back, so that it is decided again."""
     result: list[LedgerEntry] = []
     for entry in entries:
-        if entry.ended and is_asked_for(entry, entry.ended[0]):
+        if entry.ended and is_requested(entry, entry.ended[0]):
             result.append(replace(entry, claims=entry.ended, ended=()))
         else:
             result.append(entry)
@@ -152,79 +141,3 @@ def left_note(count: int) -> tuple[str, ...]:
     subject, pronoun = ("1 resource remains", "it") if count == 1 else (f"{count} resources remain", "them")
     advice = f"`pyplay ledger list` marks {pronoun} as (not removed)."
     return (f"{subject} on the hosts, but no task declares {pronoun}. {advice}",)
-
-
-def with_commands(orphans: Orphans, request: RunRequest, stack: str) -> Orphans:
-    """Return `orphans` with the commands that remove and forget a resource of `stack`, still without its key."""
-    forget = shlex.join(("pyplay", "ledger", "forget", "--stack", stack, *_options(request, _LEDGER_OPTIONS)))
-    destroy = removal_command(replace(request, with_data=False), ())
-    return replace(orphans, destroy_command=destroy, forget_command=forget)
-
-
-def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
-    """Return the command that removes the resources of `entries`. It uses the same ledger and hosts as `request`."""
-    words = ["pyplay", "destroy", *request.playbooks]
-    words += _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS, "stack", "with_data"))
-    for entry in entries:
-        words += ["--only", entry.shown.pattern]
-    return shlex.join(words)
-
-
-def existing_command(
-    request: RunRequest, operation: str, max_prune: int | None = None, existing: Sequence[str] = (EVERY_TASK,)
-) -> str:
-    """Return the command that repeats `request`, with the names `existing` added to its `--prune-existing`.
-
-    It is "" if `request` has a `-e NAME=VALUE`, which is not repeated: an apply without it would do something else.
-    """
-    if not all(value.startswith("@") for value in request.extra_vars):
-        return ""
-    request = replace(request, prune_existing=[*dict.fromkeys((*request.prune_existing, *existing))])
-    names = (*_HOST_OPTIONS, *_LEDGER_OPTIONS, *_BECOME_OPTIONS, "stack", "limit", "with_data", "prune_existing")
-    limit = () if max_prune is None else ("--max-prune", str(max_prune))
-    return shlex.join(("pyplay", operation, *request.playbooks, *_options(request, names), *limit))
-
-
-def suspects_note(request: RunRequest, orphans: Sequence[LedgerEntry]) -> tuple[str, ...]:
-    """Return the lines that name the `orphans` of hosts that fail, and the command that removes them."""
-    if not orphans:
-        return ()
-    descriptions = [describe(entry) for entry in orphans]
-    names = join_names(list(dict.fromkeys(descriptions)))  # several hosts may have the same orphan
-    return (
-        f"These orphans still exist, and may be causing the failure: {names}.",
-        "If so, remove them with this command, and apply again:",
-        f"  {removal_command(request, orphans)}",
-    )
-
-
-def undo_command(request: RunRequest, run: str, *, drains: bool) -> str:
-    """Return the command that undoes `run` and runs its handlers. It uses the same ledger and hosts as `request`.
-
-    With `drains`, it also runs the `pre_tasks` and `post_tasks` of rolling plays.
-    """
-    options = _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS))
-    return shlex.join(
-        ("pyplay", "undo", run, *request.playbooks, PRE_POST_OPTION if drains else "--run-handlers", *options)
-    )
-
-
-def _options(request: RunRequest, names: Iterable[str]) -> Iterator[str]:
-    """Yield the command-line words that repeat the options `names` of `request`, such as `--user`, `ann`."""
-    for name in names:
-        option = "--" + name.replace("_", "-")
-        setting = getattr(request, name)  # a flag, a string, or a list if the option can be repeated
-        if name == "extra_vars":
-            # Only `-e @FILE` is repeated, because `-e NAME=VALUE` may hold a password.
-            option = "-e"
-            setting = [value for value in setting if value.startswith("@")]
-        if not setting:
-            continue
-        if setting is True:
-            yield option
-            continue
-        values = [setting] if isinstance(setting, str) else setting
-        for value in values:
-            if value:
-                yield option
-                yield value

@@ -44,6 +44,6 @@ def new_service_state(removal: Removal) -> str | None:
 
 
 def starts_service(removal: Removal) -> bool:
-    """Whether `removal` starts a service that a task has stopped, or brings back one that was running."""
+    """Whether `removal` starts a service that a task has stopped, or restores one that was running."""
     was_running = removal.key.kind == "service" and (removal.former or {}).get("state") == "started"
     return was_running and (removal.returns or new_service_state(removal) == "started")

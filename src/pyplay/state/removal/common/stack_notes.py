@@ -43,12 +43,12 @@ def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence
 
 
 def _stacks_that_keep(removal: Removal, stack: str) -> set[str]:
-    """Return the other stacks for whose sake the resource of `removal` stays on its host."""
+    """Return the other stacks because of which the resource of `removal` stays on its host."""
     if removal.new_claim is not None:  # its new claim is in the stack of a resource that needs it
         return {removal.new_claim.stack} - {stack}
     if removal.disposition is not Disposition.RELEASE or removal.entry.attributes is None:
         return set()
-    # This stack lets go of the resource. The remaining claims say whose tasks still manage it.
+    # This stack stops managing the resource. The remaining claims say whose tasks still manage it.
     stacks = {claim.stack for claim in other_claims(removal.entry, removal.claims) if claim.present}
     return set() if stack in stacks else stacks
 
@@ -62,10 +62,9 @@ def _without_playbook(project: Project, ledger: Ledger, stack: str) -> Iterator[
     for name, run in sorted(last_runs.items()):
         # Playbooks that are applied together share a stack, such as `db.yml+web.yml`.
         paths = [root / path for path in name.split("+") if path.endswith((".yml", ".yaml"))]
-        if (
-            name != stack
-            and not all(path.exists() for path in paths)
-            and not is_other_project(settings, request, run.project or "", run.directory)
-            and any(entry.claims for entry in matching_entries(ledger, (), name))
-        ):
+        if name == stack or all(path.exists() for path in paths):
+            continue
+        if is_other_project(settings, request, run.project or "", run.directory):
+            continue
+        if any(entry.claims for entry in matching_entries(ledger, (), name)):
             yield name

@@ -57,7 +57,7 @@ def _is_copied(removal: Removal) -> bool:
 def applied_and_former(removal: Removal, undo_data: JsonObject) -> tuple[Attributes | None, Attributes | None]:
     """Return the attributes with which pyplay has left the resource, and those that `removal` restores.
 
-    If a task has set only a file's mode, and somebody else its owner, the owner is not put back.
+    If a task has set only a file's mode, and somebody else its owner, the owner is not restored.
     """
     entry = removal.entry
     former = removal.former

@@ -6,7 +6,7 @@ Suppose that a site's file is removed from `/etc/nginx/conf.d`:
 2. `remover` opens the run in the ledger, and sends the machine's removals to a worker.
 3. There, `removal_calls` goes through them in order. `trust` checks who has reported the file, and `lockout` whether
    the login depends on it.
-4. `undo_module` calls pyplay's own module for a file. For a package, `by_module` would call the task's module.
+4. `undo_module` calls pyplay's own module for a file. For a package, `undo_by_module` would call the task's module.
 5. `outcomes` and `history_steps` record the result.
 6. `removal_handlers` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
 

@@ -46,21 +46,24 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
                 reason="the resource's actions are encrypted with another key",
             )
             continue
-        before = _extended(result[first].before, actions.get("before", ()), claim, result[first])
+        before = _with_actions_added(result[first].before, actions.get("before", ()), claim, result[first])
         result[first] = replace(result[first], before=before)
-        after = _extended(result[last].after, actions.get("after", ()), claim, result[last])
+        after = _with_actions_added(result[last].after, actions.get("after", ()), claim, result[last])
         result[last] = replace(result[last], after=after)
     return result
 
 
-def _extended(
+def _with_actions_added(
     attached: Sequence[Mapping[str, Any]], actions: Iterable[Mapping[str, Any]], claim: Claim, removal: Removal
 ) -> tuple[Mapping[str, Any], ...]:
     """Return `attached` with the `actions` of `claim` added. An action that several claims share runs only once."""
     known = [{name: value for name, value in action.items() if name != OWNER} for action in attached]
-    new_actions = [action for action in actions if action not in known]
     is_on_other_machine = (claim.machine, claim.binding) != (removal.claim.machine, removal.claim.binding)
-    # `OWNER` sends an action to the machine of its claim. One with `delegate_to` names its machine itself.
-    owner = {OWNER: (removal.key, claim)} if is_on_other_machine else {}
-    added = [action if action["delegate"] else {**action, **owner} for action in new_actions]
-    return (*attached, *added)
+    result = list(attached)
+    for action in actions:
+        if action in known:
+            continue
+        # `OWNER` sends an action to the machine of its claim. One with `delegate_to` names its machine itself.
+        needs_owner = not action["delegate"] and is_on_other_machine
+        result.append({**action, OWNER: (removal.key, claim)} if needs_owner else action)
+    return tuple(result)

@@ -1,7 +1,7 @@
 """Find out, before an undo changes anything, whether its handlers and its `pre_tasks` and `post_tasks` can run.
 
 The tasks that set their variables run once, on the hosts as they are now. A variable that is still undefined then is an
-error. A task that fails is only a warning: it may fail because of the very change that is to be rolled back.
+error. A task that fails is only a warning: it may fail because of the very change that is to be undone.
 """
 
 from __future__ import annotations
@@ -47,8 +47,9 @@ class DryRun(Observer):
 
     def __init__(self, runs: PartialRuns, due: ByHost, drained: Mapping[str, Collection[str]]) -> None:
         self._runs = runs
-        self._unfound = {host: dict(handlers) for host, handlers in due.items()}
-        self._unvisited = {play: set(hosts) for play, hosts in drained.items()}
+        # Both shrink as the plays run. What is left at the end is missing from the playbook.
+        self._unmatched_handlers = {host: dict(handlers) for host, handlers in due.items()}
+        self._unchecked_hosts = {play: set(hosts) for play, hosts in drained.items()}
         self._plays = [replace(play, serial=(), max_fail_percentage=None) for play in runs.plays]
         self._analyses = analyses_of(runs.project, self._plays)
         self.errors: defaultdict[str, list[str]] = defaultdict(list)
@@ -58,7 +59,7 @@ class DryRun(Observer):
     def run(self) -> None:
         """Set the variables, and fill `errors` and `warnings`. Raises AuthorError."""
         runs = self._runs
-        hosts = sorted(set(self._unfound).union(*self._unvisited.values()))
+        hosts = sorted(set(self._unmatched_handlers).union(*self._unchecked_hosts.values()))
         if not hosts:
             return
 
@@ -77,9 +78,9 @@ class DryRun(Observer):
             set_variables((), _Prompts(runs))
         code = set_variables(hosts, self)
         runs.workers().session.set_aside()  # the approval may take long
-        for play, missing in self._unvisited.items():
-            # A failure may have ended the run before some plays.
-            if missing and not (code and any(each.address == play for each in self._plays)):
+        for play, missing in self._unchecked_hosts.items():
+            was_not_reached = code and any(each.address == play for each in self._plays)  # a failure ended the run
+            if missing and not was_not_reached:
                 problem = (
                     f"the play '{play}' is not in the playbook, or does not target the host; restore its name and hosts"
                 )
@@ -87,8 +88,8 @@ class DryRun(Observer):
         if code:
             return
         runs.prepared.update(hosts)
-        for host, unfound in self._unfound.items():
-            for name in sorted(work.name for work in unfound.values() if work.kind is PendingKind.NOTIFICATION):
+        for host, unmatched in self._unmatched_handlers.items():
+            for name in sorted(work.name for work in unmatched.values() if work.kind is PendingKind.NOTIFICATION):
                 self.warnings[f"the playbook has no handler '{name}', so the handler remains pending"].append(host)
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
@@ -110,7 +111,7 @@ class DryRun(Observer):
         subject = f"the task '{task.label}', which sets variables,"
         skipped = (name for name in self._profiles[task].reads if name in self._runs.preparation.skipped)
         if names := self._undefined(host, task, (*self._profiles[task].required, *skipped)):
-            self.errors[self._lacks(subject, names[0])].append(host)
+            self.errors[self._undefined_message(subject, names[0])].append(host)
         else:
             self.warnings[f"{subject} currently fails{self._runs.describe_failure(result)}"].append(host)
 
@@ -124,21 +125,24 @@ class DryRun(Observer):
             return
         for host in hosts:
             tasks = [self._needs_of(host, handler) for handler in self._due_handlers(host)]
-            if host in self._unvisited.get(play.address, ()):
-                self._unvisited[play.address].remove(host)
+            if host in self._unchecked_hosts.get(play.address, ()):
+                self._unchecked_hosts[play.address].remove(host)
                 pre, post = self._runs.preparation.sections[play.address]
                 tasks = [*pre, *tasks, *post]
             self._check(host, task, tasks)
 
     def _due_handlers(self, host: str) -> list[Task]:
         """Return the play's handlers that are due on `host`, and count them as found."""
-        handlers, unfound = self._batch.handlers, self._unfound.get(host, {})
+        handlers, unmatched = self._batch.handlers, self._unmatched_handlers.get(host, {})
         all_handlers = tasks_of([handlers.block])
         due: set[Task] = set()
-        for key, work in list(unfound.items()):
-            by_key = (handler for handler in all_handlers if handler_key(handler) == key)
-            if found := set(handlers.find(work.name) if work.kind is PendingKind.NOTIFICATION else by_key):
-                del unfound[key]
+        for key, work in list(unmatched.items()):
+            if work.kind is PendingKind.NOTIFICATION:
+                found = set(handlers.find(work.name))
+            else:
+                found = {handler for handler in all_handlers if handler_key(handler) == key}
+            if found:
+                del unmatched[key]
                 due |= found
         return [handler for handler in all_handlers if handler in due]
 
@@ -152,11 +156,13 @@ class DryRun(Observer):
         may_be_set = False
         for task in tasks:
             if names := self._undefined(host, last_flush, (name for name in task.undefined if name not in known)):
-                # A variable may also come from a module's facts, or be set only after the rollback.
-                later = self._runs.preparation.variables
-                certain = [name for name in names if not (may_be_set or name.startswith("ansible_") or name in later)]
-                problem = self._lacks(f"'{task.label}'", (certain or names)[0])
-                (self.errors if certain else self.warnings)[problem].append(host)
+                # A variable may also come from a module's facts, or be set only after the undo.
+                set_later = self._runs.preparation.variables
+                certain = [name for name in names if not (name.startswith("ansible_") or name in set_later)]
+                if certain and not may_be_set:
+                    self.errors[self._undefined_message(f"'{task.label}'", certain[0])].append(host)
+                else:
+                    self.warnings[self._undefined_message(f"'{task.label}'", names[0])].append(host)
                 return
             known.update(task.sets)
             may_be_set |= task.may_set_any
@@ -166,7 +172,7 @@ class DryRun(Observer):
         builtins = cast("Collection[str]", templar.environment.jinja.globals)  # pyright: ignore[reportUnknownMemberType]
         return [name for name in names if name not in builtins and templar.scope.get(name) is MISSING]
 
-    def _lacks(self, subject: str, name: str) -> str:
+    def _undefined_message(self, subject: str, name: str) -> str:
         text = f"{subject} needs the variable '{name}', which is undefined"
         setter = self._runs.preparation.skipped.get(name)
         return f"{text}, because an undo does not run the task '{setter}'" if setter else text
@@ -178,6 +184,8 @@ class DryRun(Observer):
 
 
 class _Prompts(Observer):
+    """Answers `vars_prompt`, and ignores the results of tasks."""
+
     def __init__(self, runs: PartialRuns) -> None:
         self._runs = runs
 

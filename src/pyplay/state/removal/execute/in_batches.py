@@ -40,9 +40,9 @@ if TYPE_CHECKING:
     from pyplay.state.removal.execute.remover import Remover
     from pyplay.tasks.run_mode import RunMode
 
-    CarryOut = Callable[[RemovalBatch], Collection[str]]
+    CarryOut = Callable[[RemovalBatch], Collection[str]]  # makes a batch's removals, and returns failed hosts
 
-# It has no hosts, so that the login check takes it for no host's last play. Its keywords override the user's settings.
+# It has no hosts, so the login check never takes it for a host's last play. Its keywords override the user's settings.
 _EMPTY_PLAY = '[{"hosts": "!all", "gather_facts": false, "strategy": "linear"}]'
 
 
@@ -53,7 +53,7 @@ class RemovalWorkers:
         play: A play without tasks, variables or connection keywords, in which the removals are made.
         machines: The inventory's name for each machine that the workers can reach.
         context: The context of the latest run.
-        lacks_variables: Whether they have yet to learn the variables of an apply, whose own workers have been closed.
+        lacks_variables: Whether the variables of the preceding apply must still be sent to the workers.
     """
 
     context: RunContext
@@ -100,6 +100,7 @@ class RemovalWorkers:
         return code
 
     def _pass_variables(self) -> None:
+        """Send the facts and variables that the apply has collected to the workers."""
         self.lacks_variables = False
         for host in (*self.project.inventory.hosts, CONTROLLER):
             for layer in ("facts", "set_facts", "include_vars"):
@@ -127,7 +128,7 @@ def in_batches(
 
 
 class _RemovalPlays(Observer):
-    """The `plays` that have `batches`, and the observer of their run."""
+    """Builds the empty `plays` for `batches`, and carries out each batch when the scheduler begins it."""
 
     _batch: Batch
 
@@ -138,6 +139,7 @@ class _RemovalPlays(Observer):
         self._workers = workers
         self._batches = batches
         self._carry_out = carry_out
+        # A batch is known by its number, which is its index in `batches`.
         self._last_numbers = {host: number for number, batch in enumerate(batches) for host in batch.hosts}
         self._begun: dict[int, Collection[str]] = {}  # by the number of each batch so far, the hosts that took part
         self._numbers: dict[Play, dict[str, int]] = {}  # the number of each host's batch in each play
@@ -196,25 +198,20 @@ class _RemovalPlays(Observer):
         remover.open_play = OpenPlay(
             run=workers.session, play=workers.play, hosts=workers.machines, throttle=batch.throttle
         )
-        failed = {
-            *self._carry_out(batch),
-            *remover.recorder.hosts_that_missed(batch.removals),
-            *failed_hosts.out_of_run,
-        }
+        failed = set(self._carry_out(batch))
+        failed |= remover.recorder.hosts_that_missed(batch.removals)
+        failed |= failed_hosts.out_of_run
         for host in failed.intersection(batch.hosts):
             self._batch.halt(self._name_of(host))
-        remover.reporter.history.finish(
-            host for host in batch.hosts if host not in failed and self._last_numbers[host] == number
-        )
+        finished = (host for host in batch.hosts if host not in failed and self._last_numbers[host] == number)
+        remover.reporter.history.finish(finished)
 
     def report_unstarted(self) -> None:
         """Name the hosts that have missed a batch, and set the exit code."""
         remover, failed = self._remover, self._workers.context.failed_hosts.out_of_run
-        unstarted = dict.fromkeys(
-            host
-            for number, batch in enumerate(self._batches)
-            for host in set(batch.hosts).difference(self._begun.get(number, ()))
-        )
+        unstarted: set[str] = set()
+        for number, batch in enumerate(self._batches):
+            unstarted |= set(batch.hosts).difference(self._begun.get(number, ()))
         if not unstarted:
             return
         remover.reporter.fail()

@@ -1,7 +1,8 @@
 """Find the removals that may end pyplay's own login or its sudo.
 
 They get a warning before the approval, but are still made: only the user knows whether there is another way in, and a
-key that is being retired has to go. One that existed before the first apply takes its exact key, though.
+key that is being retired has to go. But such a resource that existed before the first apply is removed only if the user
+names its exact key.
 """
 
 from __future__ import annotations
@@ -32,6 +33,8 @@ _OWN_ACCOUNT = "pyplay cannot remove its own login account, so the account keeps
 
 
 class _Login(NamedTuple):
+    """The account that pyplay logs in with. `user` is "" if it is unknown."""
+
     user: str = ""
     groups: Sequence[str] = ()
     keys: Collection[str] | None = None  # the fingerprints of the SSH keys that were offered, if they are known
@@ -55,7 +58,8 @@ async def with_lockouts(
         account = _account_of(removal, outcome)
         if outcome.status is not Status.DONE or removal.returns:
             continue
-        if is_ssh_server(removal.key) and (removal.former is None or new_service_state(removal) == "stopped"):
+        removes_or_stops = removal.former is None or new_service_state(removal) == "stopped"
+        if is_ssh_server(removal.key) and removes_or_stops:
             risky[number] = removal
         if not (account or may_grant_sudo(removal)):
             continue
@@ -123,7 +127,7 @@ def _account_of(removal: Removal, outcome: RemovalAnswer) -> str:
 
 
 async def _login_of(connect: DirectAccess, route: JsonObject) -> _Login:
-    """Ask the host, since the user may come from ssh's configuration or from a plugin."""
+    """Return the login of `route`. The host is asked, since the user may come from ssh's configuration or a plugin."""
     with suppress(HostUnreachable, RunnerError, ValueError):  # the login then counts as unknown
         remote = connect.probing({**route, "ansible_become": False})
         result = await remote.raw("id -un; id -Gn")

@@ -1,6 +1,6 @@
 """Mask the secrets in the error of a removal.
 
-Its task may be deleted, so the run has never read those secrets. But the ledger has the arguments of the task's call.
+If the task was deleted, this run has never read its secrets. So they are taken from its arguments in the ledger.
 """
 
 from __future__ import annotations

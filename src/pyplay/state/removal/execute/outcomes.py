@@ -68,12 +68,12 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
         if key.id in removal.preserved:  # it is managed, but by a new task, so it is not in the ledger yet
             return keep_for(removal, key.id, "", outcome.reason)
     if outcome.status is Status.LEFT:
-        return left_in_place(removal, outcome.reason, _options_against(outcome, removal))
+        return left_in_place(removal, outcome.reason, _options_to_override(outcome, removal))
     failed = replace(removal, disposition=Disposition.FAIL, reason=outcome.reason)
     return failed.with_probe(is_refused=outcome.obstacle is Obstacle.REFUSED)
 
 
-def _options_against(outcome: RemovalAnswer, removal: Removal) -> tuple[str, ...] | None:
+def _options_to_override(outcome: RemovalAnswer, removal: Removal) -> tuple[str, ...] | None:
     """Return the options with which `destroy --only` removes what pyplay has made, in spite of `outcome`."""
     if removal.entry.ownership is not Ownership.OWNED or not can_be_forced(removal):
         return None
@@ -137,14 +137,14 @@ def transaction_of(
             file = after.get(key) or entries.get(key)
             if file is not None and file.attributes is not None and file.attributes.get("content") == old_digest:
                 after[key] = replace(file, attributes={**file.attributes, "content": new_digest})
-        # Only a resource that an undo brings back gets a new entry.
+        # Only a resource that an undo recreates gets a new entry.
         if removal.key not in entries and not removal.returns:
             continue
         current = after.get(removal.key) or entries.get(removal.key) or LedgerEntry(key=removal.key)
         entry = update_entry(current, removal)
         after[removal.key] = replace(entry, run=run) if run and removal.changes else entry
         if run and not removal.stops_managing:
-            # At most some claims are dropped. They are recorded, so that an undo of the run brings them back.
+            # At most some claims are dropped. They are recorded, so that an undo of the run restores them.
             dropped = other_claims(current, entry.claims)
             if dropped and entry.last_claims:
                 records.append(record_of_claims(current, dropped, run))
@@ -161,7 +161,7 @@ def transaction_of(
 def _record_of(removal: Removal, run: str) -> ChangeRecord:
     """Return the record that `removal` was made.
 
-    From this record, an undo brings back the ledger's entry. For the resource itself, `save_changes` writes a second.
+    From this record, an undo restores the ledger's entry. For the resource itself, `save_changes` writes a second.
     """
     entry = replace(removal.entry, claims=(removal.claim,), attributes=None, original=None, kept="", run=run)
     return ChangeRecord(change=Change.NONE, entry=entry, previous=removal.entry, is_removal=True)

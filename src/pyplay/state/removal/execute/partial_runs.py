@@ -26,8 +26,8 @@ from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.read_only_tasks import is_reading_command_task
-from pyplay.state.removal.execute.by_module import MAX_REASON_LENGTH
 from pyplay.state.removal.execute.in_batches import RemovalWorkers
+from pyplay.state.removal.execute.undo_by_module import MAX_REASON_LENGTH
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -56,7 +56,7 @@ class PartialRuns(Observer):
 
     Attributes:
         project: The project of `playbooks`.
-        undone: The claims whose changes an undo rolls back.
+        undone: The claims whose changes an undo reverts.
         with_sections: The addresses of the plays whose `pre_tasks` and `post_tasks` will run.
         prepared: The hosts on which the commands that set variables have already run.
         is_giving_up: Whether the next result is that of a handler which fails for lack of something that was removed.
@@ -142,7 +142,7 @@ class PartialRuns(Observer):
             return self.setting_variables(hosts)
         recorder, store = self.workers().context.recorder, self.project.store
         # A removal is a change of its task, so a handler with `when: sites is changed` must run.
-        for host, name in self._registered_names():
+        for host, name in self._changed_variables():
             if is_map(result := store.layer("set_facts", host).get(name)):
                 recorder.write(host, "set_facts", {name: {**result, "changed": True}})
         return lambda _task: False
@@ -152,7 +152,7 @@ class PartialRuns(Observer):
 
         If their run `is_first`, no removal has been made yet.
         """
-        recorder, changed = self.workers().context.recorder, self._registered_names()
+        recorder, changed = self.workers().context.recorder, self._changed_variables()
         # The tasks that change a host do not run, so make up the results that `when: sites is changed` reads.
         for name in self.preparation.made_up:
             for host in hosts:
@@ -161,14 +161,16 @@ class PartialRuns(Observer):
         with_commands = is_first or not self.prepared.issuperset(hosts)
         # What `pre_tasks` have found before the drain must still be there for `post_tasks`.
         plays = [play for play in self.plays if play.address in self.with_sections]
-        skipped = Section(
-            block for play in plays for block in (*(() if is_first else play.pre_tasks), *play.post_tasks)
-        )
+        skipped_blocks = [block for play in plays for block in play.post_tasks]
+        if not is_first:
+            skipped_blocks += (block for play in plays for block in play.pre_tasks)
+        skipped = Section(skipped_blocks)
         return lambda task: self.preparation.selects(task, with_commands=with_commands) and task.address not in skipped
 
-    def _registered_names(self) -> set[tuple[str, str]]:
+    def _changed_variables(self) -> set[tuple[str, str]]:
+        """Return the host and the `register` variable of each task whose change is reverted."""
         removed = (claim for removal in self._remover.recorder.done for claim in removal.claims)
-        return registered_names(self.project, (*self.undone, *removed))
+        return registered_variables(self.project, (*self.undone, *removed))
 
     def run_section(self, play: Play, hosts: Sequence[str], *, is_pre: bool) -> set[str]:
         """Run the `pre_tasks` or else the `post_tasks` of `play` on `hosts`, and return the hosts that have failed."""
@@ -181,11 +183,12 @@ class PartialRuns(Observer):
             return task.address in section or (is_pre and traits_of(task.resolved_action).gathers_facts)
 
         failed = self.run([replace(play, serial=())], hosts, observer, selects)
-        # A host that has left its `pre_tasks` early, as by `end_host`, may not be drained.
-        return failed.union(set(hosts) - observer.finished if is_pre else ())
+        if is_pre:  # a host that has left its `pre_tasks` early, as by `end_host`, may not be drained
+            failed |= set(hosts) - observer.finished
+        return failed
 
     def batch_made(self, batch: object) -> None:
-        """Tell the store the batch's playbook."""
+        """Tell the store of pending work which playbook `batch` belongs to."""
         batch = cast("Batch", batch)
         path = next(name for name, plays in self.playbooks for play in plays if play.id == batch.play.id)
         self._store.playbook = playbook_name(self.project, path)
@@ -215,8 +218,11 @@ class PartialRuns(Observer):
             kind = "handler" if is_handler else "task"
             failure = f"The {kind} {name} failed on {result.host}{self.describe_failure(result)}"
             self._remover.reporter.print_line(failure)
-            # `guarded`: a `rescue` handles it. A handler that is given up fails a prune, but not an undo.
-            is_final = self._recording if is_given_up else not (result.ignored or iterator.state(result.host).guarded)
+            if is_given_up:  # that fails a prune, but not an undo
+                is_final = self._recording is not None
+            else:
+                is_rescued = iterator.state(result.host).guarded
+                is_final = not (result.ignored or is_rescued)
             if is_final and self._history is not None:
                 self._history.reverted(result.host, name, task.action, (), failure)
         elif result.skipped and "false_condition" in result.result:
@@ -265,7 +271,7 @@ class _SectionRun(ForwardingObserver):
         super().result_received(iterator, task, result)
 
 
-def registered_names(project: Project, claims: Collection[Claim]) -> set[tuple[str, str]]:
+def registered_variables(project: Project, claims: Collection[Claim]) -> set[tuple[str, str]]:
     """Return the host and the `register` variable of each task that has made one of `claims`."""
     tasks = project.loader.tasks.values()
     names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}

@@ -37,26 +37,24 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     outcomes: dict[Key, RemovalAnswer] = {}
     removals = [_keep_if_undecryptable(remover.ledger, removal) for removal in removals]
     removals = list(_with_files_as_found(remover.ledger, removals))
-    private = dict(_without_wider_modes(remover.ledger, removals))
-    removals = [private.get(removal.key, removal) for removal in removals]
+    with_narrow_mode = dict(_without_wider_modes(remover.ledger, removals))
+    removals = [with_narrow_mode.get(removal.key, removal) for removal in removals]
 
     def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
         # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
-        missing = (
-            answers[-1]
-            if answers[-1].status is Status.FAILED
-            else RemovalAnswer(Status.FAILED, "no response from the host")
-        )
+        unanswered = answers[-1]
+        if unanswered.status is not Status.FAILED:
+            unanswered = RemovalAnswer(Status.FAILED, "no response from the host")
         keys = [removal.key for removal in requested]
-        outcomes.update(dict.fromkeys(keys, missing))
+        outcomes.update(dict.fromkeys(keys, unanswered))
         outcomes.update(zip(keys, answers, strict=False))
 
     remover.call_machines(removals, on_outcomes, check=True, diff=diff)
     staying = _staying_dependents(remover.ledger, removals, outcomes)
     probed = [apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals]
-    probed = [_with_kept_mode(each) if each.key in private else each for each in probed]
+    probed = [_with_reason_for_mode(each) if each.key in with_narrow_mode else each for each in probed]
     probed = _with_services(list(_keeping_working_links(probed, outcomes)), outcomes)
-    probed = list(_with_held_up(probed))
+    probed = list(_with_blocked_as_failed(probed))
     probed = list(_with_their_directories(probed))
     return tuple(_with_shown_diff(remover, removal) for removal in probed)
 
@@ -70,13 +68,14 @@ def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
             saved = (json.loads(ledger.content(digest) or "{}") for digest in removal.kept)
             states[file] += (each[FOUND] for each in saved if FOUND in each)
     for removal in removals:
-        fields = min(states.get(removal.key) or [""]).split("\t")
+        earliest = min(states.get(removal.key) or [""])  # these sort by time
+        fields = earliest.split("\t")
         is_known = len(fields) == len(FOUND_FIELDS)
         yield replace(removal, found=dict(zip(FOUND_FIELDS, fields, strict=True))) if is_known else removal
 
 
 def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[tuple[Key, Removal]]:
-    """Yield those of `removals` that would widen a path's mode to the one that a command gave it, without that change.
+    """Yield the `removals` that would widen a path's mode to what a command gave it, changed so that they do not.
 
     A command may generate a key that everyone can read, and a `file` task then protect it. The key outlives both.
     """
@@ -94,7 +93,8 @@ def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
                 yield removal.key, replace(removal, former={**former, "mode": mode})
 
 
-def _with_kept_mode(removal: Removal) -> Removal:
+def _with_reason_for_mode(removal: Removal) -> Removal:
+    """Return `removal` with the reason why its former mode is not restored."""
     if removal.gone or (removal.changes and not removal.reason):
         return replace(removal, reason="a command may have created it, so its mode is not widened")
     return removal
@@ -102,13 +102,13 @@ def _with_kept_mode(removal: Removal) -> Removal:
 
 def _with_services(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> list[Removal]:
     """Return `removals`, adjusted for the services whose package or unit file goes."""
-    losing_unit = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
-    removals = [_stopped(each) if each.key in losing_unit else each for each in removals]
+    services_losing_unit = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
+    removals = [_as_stop(each) if each.key in services_losing_unit else each for each in removals]
     stopping = {each.key for each in removals if new_service_state(each) == "stopped"}
-    removals = [_with_running(each, outcomes, stopping) for each in removals]
+    removals = [_with_running_units(each, outcomes, stopping) for each in removals]
     # `destroy --only` will not reach a database whose server has gone, so that command is not suggested.
     without_server = {each.machine for each in removals if each.changes and each.key.kind == "service"}
-    without_server.update(scope for scope, _, _ in losing_unit)
+    without_server.update(scope for scope, _, _ in services_losing_unit)
     return [
         each.with_advice(removable_with=None) if each.machine in without_server and may_need_server(each) else each
         for each in removals
@@ -142,7 +142,7 @@ def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
         yield replace(removal, remains=False, reason="it is removed along with its directory") if goes else removal
 
 
-def _with_held_up(removals: Sequence[Removal]) -> Iterator[Removal]:
+def _with_blocked_as_failed(removals: Sequence[Removal]) -> Iterator[Removal]:
     """Yield `removals`. One that has to wait for a failed one becomes a failure, too."""
     failed = [removal for removal in removals if removal.disposition is Disposition.FAIL]
     groups = by_machine(removals)
@@ -154,7 +154,7 @@ def _with_held_up(removals: Sequence[Removal]) -> Iterator[Removal]:
         yield replace(removal, disposition=Disposition.FAIL, reason=waiting_for(cause)) if cause else removal
 
 
-def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopping: Collection[Key]) -> Removal:
+def _with_running_units(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopping: Collection[Key]) -> Removal:
     """Return the `removal` of a unit file with a note on those of its running units that nothing stops."""
     units = outcomes[removal.key].units if removal.changes and removal.key.kind == "path" else ()
     running = " ".join(unit for unit in units if Key(removal.key.scope, "service", unit) not in stopping)
@@ -166,7 +166,7 @@ def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopp
     )
 
 
-def _stopped(service: Removal) -> Removal:
+def _as_stop(service: Removal) -> Removal:
     """Return the removal of a service whose unit goes. It is stopped first, which records its state for an undo."""
     if not service.remains:
         return service

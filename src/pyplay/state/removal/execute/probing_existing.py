@@ -1,4 +1,4 @@
-"""Probe the removals of a prune or destroy, among which may be resources that existed before the first apply."""
+"""Probe the removals of a prune or destroy, with extra checks for resources that existed before the first apply."""
 
 from __future__ import annotations
 
@@ -26,11 +26,12 @@ def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) 
     """Like `probe`. A resource that existed before stays if its host shows that it is not safe to delete."""
     removals = _with_unpacked_contents(remover.ledger, removals)
     probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
-    refused = {each.key for each in probed if _is_needed_to_log_in(each) or (_is_refused(each) and _was_changed(each))}
+    refused = {each.key for each in probed if _is_needed_to_log_in(each)}
+    refused |= {each.key for each in probed if _is_refused(each) and _was_changed(each)}
     if refused:  # the other removals may depend on these
         removals = [_without_deleting(each) if each.key in refused else each for each in removals]
         probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
-    return _with_tried_advice(remover, probed)
+    return _with_probed_advice(remover, probed)
 
 
 def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
@@ -53,8 +54,8 @@ def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list
     return result
 
 
-def _with_tried_advice(remover: Remover, removals: Sequence[Removal]) -> list[Removal]:
-    """Return `removals`, without advice that would not work. A line gets the diff of its removal, for its text."""
+def _with_probed_advice(remover: Remover, removals: Sequence[Removal]) -> list[Removal]:
+    """Probe the advice to use `--prune-existing`, and drop it where it would fail. A line gets a diff with its text."""
     advised = (each for each in removals if each.advice.existing_name and each.machine not in remover.hosts.unreachable)
     trials = [replace(as_existing(each), matched_by=each.advice.existing_name) for each in advised]
     lines = [each for each in trials if _shows_line(each)]

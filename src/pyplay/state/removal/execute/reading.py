@@ -1,4 +1,4 @@
-"""Read resources on their hosts, to compare them with what a removal or a rollback wants."""
+"""Read resources on their hosts, to compare them with the state that a removal or a rollback is to reach."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def read_states(remover: Remover, claims: Mapping[Key, Claim]) -> dict[Key, Attributes | None]:
-    """Return the attributes of each resource that can be read in the way of its claim. None if it does not exist."""
+    """Read each resource over the route of its claim. A missing one is None, and an unreadable one is omitted."""
     if not claims:
         return {}
     from pyplay.state.calls.direct_calls import call_hosts  # noqa: PLC0415  # these load the workers' code

@@ -1,12 +1,12 @@
 """Carry out the removals on one machine, in order. A removal deletes a resource or restores its former state.
 
 Some resources, such as files, are handled by pyplay's own undo module, which takes many resources in one call (see
-`undo_module`). Any other resource is undone by the module that manages it (see `by_module`).
+`undo_module`). Any other resource is undone by the module that manages it (see `undo_by_module`).
 
 This code runs in a worker, and calls modules without a playbook (see `direct_calls`).
 
-If the removal of a file fails, its directory stays, but unrelated removals go on. A resource that an undo fails to
-bring back is tried again when others have come back.
+If the removal of a file fails, its directory stays, but unrelated removals continue. A resource that an undo fails to
+recreate is tried again once others are restored.
 
 `RemovalCall` also runs the lifecycle actions before and after each removal. `remove_replaced` uses it in the middle of
 an apply, to remove the old resources of a replacement.
@@ -44,11 +44,11 @@ from pyplay.state.removal.common.needs import users_of
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.undo_data import undo_data_of
 from pyplay.state.removal.common.undo_rules import bare_name
-from pyplay.state.removal.execute.by_module import UndoByModule, creating_call, failure
 from pyplay.state.removal.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.state.removal.execute.masked_errors import masked_error
 from pyplay.state.removal.execute.outcomes import UNREACHABLE, save_changes, transaction_of
 from pyplay.state.removal.execute.trust import safe_route, untrusted_creator
+from pyplay.state.removal.execute.undo_by_module import UndoByModule, creating_call, failure
 from pyplay.state.removal.execute.undo_module import (
     arguments_for,
     build_undo_module,
@@ -85,7 +85,7 @@ _OTHER_MACHINE = (
 
 
 class RemovalCall:
-    """Carries out `removals`. If `check` is set, it only predicts their outcomes, with their `diff` if wanted.
+    """Carries out `removals`. If `check` is set, it only predicts their outcomes, optionally with their `diff`.
 
     A removal is sent only to the machine that has reported its resource. With a `run`, each removal is first
     recorded as a change of that run. With `stops`, no removal is tried after the first failure.
@@ -109,16 +109,16 @@ class RemovalCall:
         self._stops = stops
         self._graph: RemovalOrder | None = None  # None until a removal fails; it then says which others have to wait
         self._leaving = {removal.key.id for removal in removals}  # a module's call may affect no other resource
-        self._returning = {  # the resources that do not exist now, and are brought back
+        self._recreated = {  # the resources that do not exist now, and that an undo creates again
             removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
         }
 
         # Filled while the removals are made.
-        self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
+        self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that are restored so far
         self._user_directories: dict[str, dict[str, str]] = {}  # by scope
-        self._unsettled_services: dict[Key, tuple[Remote, UndoByModule]] = {}  # those that are not as their calls said
+        self._unrestored_services: dict[Key, tuple[Remote, UndoByModule]] = {}  # although their calls succeeded
         self._is_retrying = False  # whether all removals have had their first attempt
-        self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
+        self._simulated_users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
         self._state: Any = None
 
@@ -133,30 +133,34 @@ class RemovalCall:
                 outcomes = await with_lockouts(connect, self._removals, outcomes)
             pairs = zip(self._removals, outcomes, strict=False)
             return [outcome if self._shows_diff(removal) else replace(outcome, diff=None) for removal, outcome in pairs]
-        # Retry the resources that have not come back, for as long as each attempt brings back at least one.
+        if len(outcomes) == len(self._removals):  # there is no retry if the machine had to stop
+            await self._retry_unrestored(connect, outcomes)
+        pairs = zip(self._removals, outcomes, strict=False)
+        return [await self._service_failure(removal) or outcome for removal, outcome in pairs]
+
+    async def _retry_unrestored(self, connect: DirectAccess, outcomes: list[RemovalAnswer]) -> None:
+        """Retry the resources that could not be recreated, as long as one more succeeds. This updates `outcomes`."""
         self._is_retrying = True
-        has_progressed = len(outcomes) == len(self._removals)  # there is no retry if the machine had to stop
+        has_progressed = True
         while has_progressed:
             waiting = [n for n, removal in enumerate(self._removals) if removal.returns and not outcomes[n].is_complete]
             answers = await self._attempt(connect, [self._removals[number] for number in waiting])
             for number, answer in zip(waiting, answers, strict=False):
                 outcomes[number] = answer
             has_progressed = any(answer.is_complete for answer in answers)
-        pairs = zip(self._removals, outcomes, strict=False)
-        return [await self._service_failure(removal) or outcome for removal, outcome in pairs]
 
     async def _service_failure(self, removal: Removal) -> RemovalAnswer | None:
-        """Return a failure if the service of `removal` is still not as wanted, now that all removals are made.
+        """Return a failure if the service of `removal` is still not restored, now that all removals are made.
 
         A socket or a timer starts a stopped service again, until its own unit or its package is gone.
         """
-        if removal.key not in self._unsettled_services:
+        if removal.key not in self._unrestored_services:
             return None
-        remote, call = self._unsettled_services[removal.key]
+        remote, call = self._unrestored_services[removal.key]
         try:
-            if await call.unreached(remote):
+            if await call.unrestored_attributes(remote):
                 await call.repeat(remote)
-                if names := await call.unreached(remote):
+                if names := await call.unrestored_attributes(remote):
                     reason = f"the module reported success, but `{names[0]}` is not restored"
                     return RemovalAnswer(Status.FAILED, reason)
         except (HostUnreachable, *_CALL_ERRORS) as error:
@@ -192,8 +196,7 @@ class RemovalCall:
                     answers = [failure({"msg": error})] * len(removals)
                 outcomes += map(self._with_masked_error, removals, answers, strict=False)
                 answered = zip(removals, answers, strict=False)
-                # A failure holds up nothing in check mode. Nor does a resource that has not come back, which is retried
-                # later.
+                # A failure blocks nothing in check mode. Nor does a failure to recreate, which is retried later.
                 failed = [each for each, answer in answered if not (self._check or answer.is_complete or each.returns)]
                 if (failed and self._stops) or any(answer.halts for answer in answers):
                     return outcomes
@@ -201,7 +204,7 @@ class RemovalCall:
                     self._graph = self._graph or RemovalOrder(self._removals)
                     self._graph.hold_up(removal)
                 if failed or len(answers) < len(removals):
-                    break  # group the remaining removals anew
+                    break  # group the remaining removals again
         return outcomes
 
     def _with_masked_error(self, removal: Removal, answer: RemovalAnswer) -> RemovalAnswer:
@@ -224,8 +227,8 @@ class RemovalCall:
         if route is None:
             reason = "cannot be undone: part of the undo data comes from a task run as another user, and is not trusted"
             return [RemovalAnswer(Status.LEFT, reason)]
-        if self._check and first.returns and not self._returning.isdisjoint(users_of(route)):
-            # Check mode cannot run as a user who has yet to come back.
+        if self._check and first.returns and not self._recreated.isdisjoint(users_of(route)):
+            # Check mode cannot run as a user who has yet to be recreated.
             return [RemovalAnswer(Status.DONE)] * len(removals)
         identity = await connect.identify(route)
         recorded_machine = MACHINE.read(self._ledger, first.machine)
@@ -239,7 +242,7 @@ class RemovalCall:
         if halts:
             return [RemovalAnswer(Status.FAILED, "the resource was not removed", complaints=complaints, halts=True)]
 
-        # Only the undo module has `items`. For a run, it is first asked for what an undo will need.
+        # Only the undo module has `items`. For a run, it first reports what an undo will need.
         if items and self._run:
             answers = await self._save_and_remove(connect(route), route, removals, items)
         elif items:
@@ -286,8 +289,8 @@ class RemovalCall:
         undo_data = undo_data_of(self._ledger, removal)
         item = item_for(removal, undo_data, untrusted_creator(removal, undo_data))
         item["diff"] = self._shows_diff(removal) or (self._check and may_grant_sudo(removal))
-        # The probe found the path missing, so a file there now is from the script of a package that has come back.
-        if removal.key.kind == "path" and removal.key.id in self._returning and self._reinstalled and not self._check:
+        # The probe found the path missing, so a file there now is from the script of a reinstalled package.
+        if removal.key.kind == "path" and removal.key.id in self._recreated and self._reinstalled and not self._check:
             item["force"] = True
         if names := kind_of(removal.key.kind).removal_options:
             arguments = self._arguments(removal) or {}
@@ -319,11 +322,9 @@ class RemovalCall:
             return RemovalAnswer(Status.FAILED, "the task's arguments are encrypted with another key")
         undo_data = undo_data_of(self._ledger, removal)
         module = removal.claim.module
-        declaration = (
-            cast("TaskRemote", connect(removal.claim.route)).declaration(module)
-            if traits_of(module).is_third_party
-            else None
-        )
+        declaration = None
+        if traits_of(module).is_third_party:
+            declaration = cast("TaskRemote", connect(removal.claim.route)).declaration(module)
         if declaration and not declaration.by_id:
             others = (claim for claim in removal.claims[1:] if claim.present and claim.module == module)
             calls = [arguments, *filter(None, (self._ledger.arguments(claim.arguments) for claim in others))]
@@ -333,21 +334,22 @@ class RemovalCall:
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         call = UndoByModule(removal, arguments, undo_data, self._directories_to_check(removal))
         if removal.key.kind == "service":
-            if removal.matched_by and self._check:
-                item = {"kind": "system_service", "id": removal.key.identity}
-                [outcome] = await self._remove_by_undo_module(remote, [item])
-                if not outcome.is_complete:
-                    return outcome
             return await self._revert_service(remote, removal, call, undo_data.get("links"))
         if removal.returns:
             if refusal := await self._refusal_for_taken_id(remote, removal):
                 return refusal
-            outcome = await self._bring_back(remote, removal, call)
+            outcome = await self._recreate(remote, removal, call)
             return await self._restore_apt_mark(remote, removal, outcome)
+        return await self._revert_existing(remote, removal, call, arguments)
+
+    async def _revert_existing(
+        self, remote: Remote, removal: Removal, call: UndoByModule, arguments: Mapping[str, Any]
+    ) -> RemovalAnswer:
+        """Make the `call` that removes or restores a resource, with the checks that its kind needs."""
         if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
             # The undo module only checks that the group is unused, apart from the users who are about to leave it.
             name = removal.key.identity
-            leaving = [user.key.identity for user in self._users if _leaves_group(user, name)]
+            leaving = [user.key.identity for user in self._simulated_users if _leaves_group(user, name)]
             [outcome] = await self._remove_by_undo_module(remote, [{"kind": "group", "id": name, "leaving": leaving}])
             if outcome.status is not Status.DONE:
                 return outcome
@@ -364,7 +366,7 @@ class RemovalCall:
             # A file that pyplay created is removed only if it is empty by then.
             await self._remove_by_undo_module(remote, [{"kind": "htpasswd_user", "id": removal.key.identity}])
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
-            self._users.append(removal)
+            self._simulated_users.append(removal)
         if removal.key.kind == "user" and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:
             return await self._with_remaining_home(remote, removal, call.resources, outcome)
         return await self._restore_apt_mark(remote, removal, outcome)
@@ -382,34 +384,40 @@ class RemovalCall:
             [answer] = await self._remove_by_undo_module(remote, [item])
             return answer
 
-        has_returned = False
+        if removal.matched_by and self._check:  # the host refuses to remove a service of the system
+            item = {"kind": "system_service", "id": removal.key.identity}
+            [refusal] = await self._remove_by_undo_module(remote, [item])
+            if not refusal.is_complete:
+                return refusal
+
+        has_restored_unit = False
         if links:  # disabling a unit that `systemctl link` has added deletes the unit itself
             definition = await set_links("definition")
-            has_returned = definition.status is Status.DONE
-            if not definition.is_complete or (has_returned and self._check):
+            has_restored_unit = definition.status is Status.DONE
+            if not definition.is_complete or (has_restored_unit and self._check):
                 return definition
         if removal.returns:
-            outcome = await self._bring_back(remote, removal, call)
+            outcome = await self._recreate(remote, removal, call)
         else:
             outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
         if not outcome.is_complete:
             return outcome
-        is_changed = outcome.status is Status.DONE or has_returned
+        is_changed = outcome.status is Status.DONE or has_restored_unit
         was_enabled = (removal.entry.attributes or {}).get("enabled") and not (removal.former or {}).get("enabled")
         linking = outcome
         if links or was_enabled:
             linking = await set_links("all" if links and is_changed else "dangling")
         if not linking.is_complete:
             return linking
-        if is_changed and not self._check and await call.unreached(remote):
-            self._unsettled_services[removal.key] = remote, call
+        if is_changed and not self._check and await call.unrestored_attributes(remote):
+            self._unrestored_services[removal.key] = remote, call
         return replace(outcome, status=Status.DONE) if is_changed or linking.status is Status.DONE else outcome
 
     async def _restore_apt_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
-        """If `removal` has put back a package's version, put back its `apt-mark`, too. Return the outcome of both."""
-        is_put_back = removal.key.kind == "package" and removal.former and outcome.is_complete and not self._check
+        """If `removal` has restored a package's version, restore its `apt-mark`, too. Return the outcome of both."""
+        is_restored = removal.key.kind == "package" and removal.former and outcome.is_complete and not self._check
         # "automatic" says whether apt had marked the package as a mere dependency.
-        if not is_put_back or "automatic" not in undo_data_of(self._ledger, removal):
+        if not is_restored or "automatic" not in undo_data_of(self._ledger, removal):
             return outcome
         [marked] = await self._remove_by_undo_module(remote, [self._item(removal)])
         return outcome if marked.is_complete else marked
@@ -428,7 +436,7 @@ class RemovalCall:
 
     def _directories_to_check(self, removal: Removal) -> Mapping[str, str] | None:
         """If `removal` restores a removed user, return the recorded directories whose owners the host checks."""
-        if removal.key.kind != "user" or removal.key.id not in self._returning or self._check:
+        if removal.key.kind != "user" or removal.key.id not in self._recreated or self._check:
             return None
         scope = removal.key.scope
         if scope not in self._user_directories:
@@ -439,9 +447,9 @@ class RemovalCall:
         """Return the outcome if `removal` restores a removed user or group whose id another account has now."""
         kind, name = removal.key.id
         number = (removal.former or {}).get(kind_of(kind).number_option or "")
-        if removal.key.id not in self._returning or not isinstance(number, int):
+        if removal.key.id not in self._recreated or not isinstance(number, int):
             return None
-        leaving = [each.identity for each in self._leaving - self._returning if each.kind == kind]
+        leaving = [each.identity for each in self._leaving - self._recreated if each.kind == kind]
         item = {"kind": "account_id", "id": name, "account": kind, "number": number, "leaving": leaving}
         [answer] = await self._remove_by_undo_module(remote, [item])
         return None if answer.is_complete else answer
@@ -450,10 +458,10 @@ class RemovalCall:
         if self._run:
             save_changes(self._ledger, self._run, removal.claim.route, [(removal, change)])
 
-    async def _bring_back(self, remote: Remote, removal: Removal, call: UndoByModule) -> RemovalAnswer:
-        """Make the `call` that brings a resource back, and any further calls that its kind needs."""
+    async def _recreate(self, remote: Remote, removal: Removal, call: UndoByModule) -> RemovalAnswer:
+        """Make the `call` that creates a removed resource again, and any further calls that its kind needs."""
         if removal.key.id in self._reinstalled and self._reinstalled[removal.key.id] == removal.former:
-            # It has come as a dependency. Asking for it by name marks it as installed explicitly.
+            # It was installed as a dependency. Installing it by name marks it as installed explicitly.
             if removal.is_implied or self._check:
                 return RemovalAnswer(Status.DONE)
             return await call.repeat(remote)
@@ -518,8 +526,8 @@ class RemovalCall:
 def _with_assumed_successes(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
     """Return the `outcomes` of check mode, with a success for each removal that check mode cannot try.
 
-    Say that an undo brings back a file, and then restores a line in it. In check mode the file is still missing, so the
-    host answers that there is nothing to restore.
+    For example, an undo recreates a file, and then restores a line in it. In check mode the file is still missing, so
+    the host answers that there is nothing to restore.
     """
     if not any(outcome.status is Status.DONE for outcome in outcomes):
         return outcomes
@@ -603,9 +611,8 @@ async def remove_replaced(
 
 def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer]) -> RemovalAnswer | None:
     """Return the outcome that explains why some of `removals` were not made, or None if all were made."""
-    for removal, outcome in zip(
-        removals, (*outcomes, RemovalAnswer(Status.FAILED, "no response from the host")), strict=False
-    ):
+    no_response = RemovalAnswer(Status.FAILED, "no response from the host")
+    for removal, outcome in zip(removals, (*outcomes, no_response), strict=False):
         if outcome.halts:
             return RemovalAnswer(Status.FAILED, outcome.complaints[-1])
         if not outcome.is_complete:

@@ -8,7 +8,7 @@ run once more without their tasks.
     `destroy --only`  leaves them pending
     a whole destroy   only names them
 
-If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may mend that.
+If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may fix that.
 """
 
 from __future__ import annotations
@@ -35,8 +35,9 @@ from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.services import is_unit_file, new_service_state
 from pyplay.state.removal.execute.in_batches import in_batches
 from pyplay.state.removal.execute.partial_runs import PartialRuns
-from pyplay.state.removal.execute.pending_work import RemovalWork
 from pyplay.state.removal.execute.removal_reporter import FAILED
+from pyplay.state.removal.execute.removal_work import RemovalWork
+from pyplay.state.removal.undo.observed import task_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -71,18 +72,13 @@ def _notifying_claims(removal: Removal) -> list[Claim]:
     return [claim for claim in removal.claims if not _is_emptied(removal, claim)]
 
 
-def _task_of(claim: Claim) -> tuple[str, str, str]:
-    """Return what all loop items of the task of `claim` have in common on its host."""
-    return claim.stack, claim.host, claim.address
-
-
 def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
-    """Return what goes only after the handlers: the files of the lines that notify, and what those files need.
+    """Return what is removed only after the handlers: the files whose lines notify them, and what those files need.
 
     A handler such as postmap must find its file empty, or the removed lines stay in force.
     """
-    notifying_tasks = {_task_of(removal.claim) for removal in removals if removal.notifications.handlers}
-    emptied = [each for each in removals if _is_emptied(each, each.claim) and _task_of(each.claim) in notifying_tasks]
+    notifying_tasks = {task_of(removal.claim) for removal in removals if removal.notifications.handlers}
+    emptied = [each for each in removals if _is_emptied(each, each.claim) and task_of(each.claim) in notifying_tasks]
     if not emptied:
         return set()
     graph = RemovalOrder(removals)
@@ -92,7 +88,7 @@ def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
     return {removal.key for removal in (*emptied, *needed_by_emptied)}
 
 
-def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
+def with_notified_names(removals: Iterable[Removal]) -> list[Removal]:
     """Return `removals`, each with the names that its tasks notify as `unnotified`."""
     named: list[Removal] = []
     for removal in removals:
@@ -127,7 +123,9 @@ def with_handlers(
         unnotified = tuple(name for name in removal.notifications.unnotified if name not in notified)
         return removal.with_notifications(handlers=tuple(handlers), unnotified=unnotified)
 
-    return [resolved(removal) if removal.notifications.unnotified else removal for removal in naming_handlers(removals)]
+    return [
+        resolved(removal) if removal.notifications.unnotified else removal for removal in with_notified_names(removals)
+    ]
 
 
 def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
@@ -139,7 +137,7 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     return result
 
 
-def unless_warned(removals: Sequence[Removal]) -> list[Removal]:
+def with_handlers_unless_warned(removals: Sequence[Removal]) -> list[Removal]:
     """Return the `removals` of a whole destroy with their handlers, except on a machine with a lockout warning."""
     warned_of = {removal.machine for removal in removals if removal.probe.may_lock_out}
     return [each if each.machine in warned_of else with_all_handlers([each])[0] for each in removals]
@@ -161,8 +159,8 @@ class RemovalHandlers:
     Attributes:
         code: The exit code of the handlers so far.
         keeps_pending: Whether the handlers that do not run stay pending. After a whole destroy, they do not.
-        put_back: The removals that somebody has already made by hand. The service may not have been reloaded since,
-            so they notify their handlers, too.
+        manually_reverted: The removals that somebody has already made by hand. The service may not have been reloaded
+            since, so they notify their handlers, too.
     """
 
     def __init__(
@@ -181,7 +179,7 @@ class RemovalHandlers:
         self.other_work = RemovalWork(remover, stack, self._store, recording.run if recording else "")
         self.code = 0
         self.keeps_pending = True
-        self.put_back: Sequence[Removal] = ()
+        self.manually_reverted: Sequence[Removal] = ()
         self._waiting: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)  # the handlers that stay pending
 
     def pending_for(self, undone: Collection[Claim]) -> dict[HostTask, dict[str, PendingWork]]:
@@ -195,9 +193,9 @@ class RemovalHandlers:
         return dict(pending)
 
     def carry_out(
-        self, batches: Sequence[RemovalBatch], around: CarryOut, find_playbooks: FindPlaybooks | None = None
+        self, batches: Sequence[RemovalBatch], carry_out_batch: CarryOut, find_playbooks: FindPlaybooks | None = None
     ) -> None:
-        """Have `around` carry out each of `batches`. Raises AuthorError.
+        """Have `carry_out_batch` carry out each of `batches`. Raises AuthorError.
 
         Handlers that were to stay pending still run on a host that then refuses the login, since no later apply could
         run them. `find_playbooks` returns the playbooks that have those handlers.
@@ -207,21 +205,21 @@ class RemovalHandlers:
             with suppress(AuthorError):  # the playbook may be gone
                 project = with_playbooks(self._remover.project, find_playbooks())
                 runs.playbooks, runs.project = project.load_plays(), project
-        in_batches(self._remover, batches, around, runs.workers(batches))
+        in_batches(self._remover, batches, carry_out_batch, runs.workers(batches))
 
-    def around(self, batch: RemovalBatch, earlier: ByHost | None = None) -> set[str]:
+    def carry_out_batch(self, batch: RemovalBatch, earlier: ByHost | None = None) -> set[str]:
         """Carry out the removals of `batch`, run their handlers, and return the hosts on which one of those fails.
 
         The `earlier` handlers are already pending, and run too. Raises AuthorError.
         """
         remover, removals, earlier = self._remover, batch.removals, earlier or {}
         keys = {removal.key for removal in removals}
-        put_back = [removal for removal in self.put_back if removal.key in keys]
+        manually_reverted = [removal for removal in self.manually_reverted if removal.key in keys]
         planned = pending_of(removals, batch.rollout, earlier) if self.keeps_pending else {}
         self._log_in_ahead(removals)
 
         # Record all pending work before the removals, so that a crash cannot lose it.
-        keep_work_of = self.other_work.add([*removals, *put_back])
+        keep_work_of = self.other_work.add([*removals, *manually_reverted])
         for host, handlers in earlier.items():
             self._store.adopt(host, handlers.values())
         self._save(planned)
@@ -234,7 +232,7 @@ class RemovalHandlers:
 
         # Drop the pending work of the removals that have failed.
         changed_machines = {removal.machine for removal in done}
-        notifying = [*done, *put_back, *(each for each in after_handlers if each.machine in changed_machines)]
+        notifying = [*done, *manually_reverted, *(each for each in after_handlers if each.machine in changed_machines)]
         keep_work_of(notifying)
         due = pending_of(notifying, batch.rollout, earlier)
         for host, handlers in planned.items():
@@ -254,14 +252,16 @@ class RemovalHandlers:
         # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
         if not (guard and guard.opens_connections):
             return []
-        return [
-            each for each in removals if each.notifications.handlers and each.machine == each.claim.host in known_hosts
-        ]
+        notifying = (each for each in removals if each.notifications.handlers)
+        return [each for each in notifying if each.machine == each.claim.host and each.machine in known_hosts]
 
     def _log_in_ahead(self, removals: Sequence[Removal]) -> None:
         """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
-        plays, hosts_by_play = self.runs.plays, defaultdict["Play", set[str]](set)
-        for removal in self._needing_login(removals) if plays else ():
+        plays = self.runs.plays
+        if not plays:
+            return
+        hosts_by_play: defaultdict[Play, set[str]] = defaultdict(set)
+        for removal in self._needing_login(removals):
             own_plays = (play for play in plays if Address(removal.claim.address).is_inside(play.address))
             hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
         if hosts_by_play:
@@ -278,8 +278,9 @@ class RemovalHandlers:
     def _run_handlers(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> set[str]:
         """Run the handlers that are `due`, or leave them pending. Return the hosts on which one fails."""
         deferred = self._deferred(removals, due, earlier)
-        for host in deferred if self.keeps_pending else ():
-            self._waiting[host] |= {key: due[host][key] for key in deferred[host]}
+        if self.keeps_pending:
+            for host, keys in deferred.items():
+                self._waiting[host] |= {key: due[host][key] for key in keys}
         to_run = {host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due}
         hosts = sorted(host for host, handlers in to_run.items() if handlers)
         pending = _Notifications(self.runs, self._store, self._warn)
@@ -289,8 +290,9 @@ class RemovalHandlers:
         for host in hosts:
             self._waiting[host] |= pending.of(host)
         self._remover.waiting_hosts = sorted(host for host, handlers in self._waiting.items() if handlers)
-        # A failure may have ended the run before the handlers of other hosts.
-        return failed.union(filter(pending.of, hosts)) if failed else failed
+        if failed:  # that may have ended the run before the handlers of other hosts
+            failed.update(filter(pending.of, hosts))
+        return failed
 
     def _deferred(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> dict[str, set[str]]:
         """Return the keys of the `due` handlers that stay pending, by host."""
@@ -354,7 +356,7 @@ def with_playbooks(project: Project, playbooks: Sequence[str]) -> Project:
     return other
 
 
-def _may_be_named(removal: Removal) -> bool:
+def _may_be_named_in_errors(removal: Removal) -> bool:
     """Whether a handler whose error contains the name of the resource of `removal` has failed for lack of it.
 
     A package's dependency may have a common word as its name, such as `file`. So it counts only if the name of the
@@ -370,7 +372,7 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
     """Yield the host and the name of all that is gone after `removals`. A service goes with its unit file."""
     stopped = {each.key for each in removals if new_service_state(each) == "stopped"}
     for removal in removals:
-        if removal.disposition is not Disposition.REMOVE or not _may_be_named(removal):
+        if removal.disposition is not Disposition.REMOVE or not _may_be_named_in_errors(removal):
             continue
         yield removal.claim.host, removal.key.identity.partition(":")[0]
         unit = posixpath.basename(removal.key.identity)

@@ -21,7 +21,7 @@ from pyplay.ledger.locks import now
 from pyplay.ledger.model import Transaction
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
-from pyplay.state.removal.common.dispositions import describe
+from pyplay.state.removal.common.dispositions import describe, keeps_change
 from pyplay.state.removal.common.order import Edge, RemovalOrder
 from pyplay.state.removal.common.undo_rules import UndoRules
 from pyplay.state.removal.execute.host_selection import HostSelection
@@ -190,10 +190,10 @@ class Remover:
             self.reporter.print_line(f"The {operation} was interrupted. Some of its changes may not be in the ledger.")
             self.reporter.print_line("To finish, rerun the command. If you used a saved plan, make a new one.")
             raise
-        kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
+        kept = filter(keeps_change, removals)
         is_limited = is_partial or project.options.limit or self.hosts.unknown or self.undoes_lockout
-        keeps_changes = any(not each.is_action for each in kept)
-        is_unfinished = self.reporter.code or self.waiting_hosts or is_limited or keeps_changes
+        leaves_changes = any(not each.is_action for each in kept)
+        is_unfinished = self.reporter.code or self.waiting_hosts or is_limited or leaves_changes
         partly_undone = undoes if undoes and is_unfinished else None
         amend(
             self.ledger, run.name, ended=now(), seen={}, changed=self.recorder.change_count, partly_undoes=partly_undone

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.machines import aliases
 from pyplay.state.removal.common.aliases import keep_shared
 from pyplay.state.removal.common.replicated import Replicas
-from pyplay.state.removal.common.selection import removal_command
+from pyplay.state.removal.common.suggested_commands import removal_command
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

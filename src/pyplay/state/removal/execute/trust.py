@@ -1,4 +1,4 @@
-"""The rule against forged reports: what one user has reported never decides what another user does."""
+"""Choose the user as whom a removal runs, so that one user's forged report never decides what another user does."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def _users_in_control(claim: Claim) -> set[str]:
 def _route_of_owner(removal: Removal, undo_data: JsonObject, authors: set[str]) -> Mapping[str, Any] | None:
     """Return the route of a task that ran as the path's owner, if that user is the only one of `authors`.
 
-    Say that ann's task was the first to change her `~/.profile`, which a task of root manages, too. What she has
+    For example, ann's task was the first to change her `~/.profile`, which a task of root manages, too. What she has
     reported as its former content is then written back with her rights, and not with root's.
     """
     first_reporter = cast("str | None", undo_data.get("first_user"))
@@ -79,7 +79,7 @@ def _authors_of_former_state(ledger: Ledger, removal: Removal, undo_data: JsonOb
     reporters = {user for record in records for user in record.get("users", ())}
 
     # A user who has only changed the content or mode of a path that they own is listed apart. They can do that at any
-    # time, so they count for that path only if it may come back as a setuid or setgid program.
+    # time, so they count for that path only if it may be restored as a setuid or setgid program.
     editing_owners = {user for record in records for user in record.get("owners", ())}
     if editing_owners and is_path:
         _applied, former = applied_and_former(removal, undo_data)

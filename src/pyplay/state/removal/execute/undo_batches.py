@@ -22,7 +22,7 @@ from pyplay.state.plan.model.removals import Disposition, by_machine
 from pyplay.state.recording.controller.rollout_recorder import unfinished_of
 from pyplay.state.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
 from pyplay.state.removal.common.order import RemovalOrder
-from pyplay.state.removal.common.selection import PRE_POST_OPTION
+from pyplay.state.removal.common.suggested_commands import PRE_POST_OPTION
 from pyplay.state.removal.execute.dry_run import DryRun
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ class UndoBatches:
     """The batches in which the undo of `run` makes its `removals`, and runs the handlers that are `pending`.
 
     With `drains`, each batch of a rolling play also runs the `pre_tasks` and `post_tasks`. A host that the run has left
-    unfinished then gets a batch even if it has nothing to roll back.
+    unfinished then gets a batch even if it has nothing to undo.
     """
 
     def __init__(
@@ -64,6 +64,7 @@ class UndoBatches:
         self._run = run
         self._pending = pending
         self._drains = drains
+        # By play, the hosts on which it began but did not end. Those may still be drained.
         self._unfinished = {play: set(hosts) for play, hosts in unfinished_of(remover.ledger, run).items()}
         failed = set[str]().union(*self._unfinished.values())
         if run.rollouts is None:  # its release has recorded no failures in the ledger
@@ -82,7 +83,7 @@ class UndoBatches:
     def _make_batches(self) -> None:
         """Set `batches`, and `drained`, which has the hosts whose sections run by the address of their play."""
         unreachable = self._remover.hosts.unreachable
-        # Without its drain, nothing of a host is rolled back, even on other machines.
+        # Without its drain, nothing of a host is undone, even on other machines.
         omitted = unreachable if self._drains else set[str]()
         removals = [each for each in self._removals if each.claim.host not in omitted]
         self.batches = self._schedule.batches(removals, self._tasks, unreachable)
@@ -140,18 +141,18 @@ class UndoBatches:
             yield f"The rolling play did not finish on {hosts}, which may still be drained. To finish it: {command}"
 
     def carry_out(self, find_playbooks: FindPlaybooks) -> None:
-        """Go through the batches, within `Remover.as_run`. Raises AuthorError."""
+        """Carry out the batches, within `Remover.as_run`. Raises AuthorError."""
 
-        def around(batch: RemovalBatch) -> set[str]:
+        def carry_out_batch(batch: RemovalBatch) -> set[str]:
             earlier: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
             for task in batch.tasks.intersection(self._pending):
                 earlier[task.host] |= self._pending[task]
             if batch.rollout.play in self.drained:
                 return self._while_drained(batch, earlier)
-            return self._handlers.around(batch, earlier)
+            return self._handlers.carry_out_batch(batch, earlier)
 
         self._remover.omit_unreachable(self._removals, (task.host for task in self._tasks))
-        self._handlers.carry_out(self.batches, around, find_playbooks)
+        self._handlers.carry_out(self.batches, carry_out_batch, find_playbooks)
         self._handlers.report_pending()
 
     def repeat_restarts(self, shown: Sequence[Removal]) -> list[Removal]:
@@ -163,15 +164,14 @@ class UndoBatches:
         if not (guard and guard.undoing and guard.restarts):
             return list(shown)
         refusing = guard.refusing(set(guard.restarts.values()))
-        repetition = _Repetition(
-            self._remover, {task for task, machine in guard.restarts.items() if machine in refusing}
-        )
+        due = {task for task, machine in guard.restarts.items() if machine in refusing}
+        repetition = _Repetition(self._remover, due)
         if refusing:
-            runs.workers().run(runs.plays, repetition.only)
+            runs.workers().run(runs.plays, repetition.adapt)
         return [each for each in shown if not (each.is_action and _task_of(each) in repetition.done)]
 
     def _while_drained(self, batch: RemovalBatch, earlier: ByHost) -> set[str]:
-        """Roll `batch` back between its `pre_tasks` and `post_tasks`, and return the hosts that have failed."""
+        """Undo `batch` between its `pre_tasks` and `post_tasks`, and return the hosts that have failed."""
         remover, runs, play = self._remover, self._handlers.runs, self._plays[batch.rollout.play]
         impossible = [removal for removal in batch.removals if removal.disposition is Disposition.FAIL]
         failed = {removal.claim.host for removal in impossible}  # such a host stays in service, as it is
@@ -186,10 +186,8 @@ class UndoBatches:
         late_keys = {removal.key for removal in late}
         first = [*impossible, *(removal for removal in due if removal.key not in late_keys)]
         earlier = {host: handlers for host, handlers in earlier.items() if host not in failed}
-        failed |= self._handlers.around(replace(batch, removals=first), earlier) | remover.recorder.hosts_that_missed(
-            first
-        )
-
+        failed |= self._handlers.carry_out_batch(replace(batch, removals=first), earlier)
+        failed |= remover.recorder.hosts_that_missed(first)
         failed |= runs.run_section(play, [host for host in hosts if host not in failed], is_pre=False)
         unfinished.difference_update(set(hosts) - failed)
         self._save_unfinished()
@@ -218,7 +216,8 @@ class _Repetition(Observer):
         self._remover, self._due = remover, due
         self.done: set[tuple[str, str]] = set()
 
-    def only(self, context: RunContext) -> RunContext:
+    def adapt(self, context: RunContext) -> RunContext:
+        """Return `context`, limited to the hosts and tasks that are due."""
         options = replace(context.options, limit=HostNames(",".join(sorted({host for host, _ in self._due}))))
         return replace(context, options=options, observer=self, targeted=self._leads_to_restart)
 
@@ -260,9 +259,8 @@ def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Remo
         graph = RemovalOrder(group)
         for removal in filter(is_late, group):
             graph.hold_up(removal)
-        late += (
-            removal
-            for removal in group
-            if is_late(removal) or (graph.waits_for(removal) and not removal.notifications.handlers)
-        )
+        for removal in group:
+            waits_for_late = graph.waits_for(removal) and not removal.notifications.handlers
+            if is_late(removal) or waits_for_late:
+                late.append(removal)
     return late

@@ -23,7 +23,7 @@ from pyplay.state.calls.protocol import surveys_of
 from pyplay.state.plan.model.removals import IS_PUBLIC, Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
 from pyplay.state.removal.common.undo_data import applied_and_former
 from pyplay.state.removal.common.undo_rules import bare_name
-from pyplay.state.removal.execute.by_module import MAX_REASON_LENGTH, with_loss
+from pyplay.state.removal.execute.undo_by_module import MAX_REASON_LENGTH, with_loss
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -91,6 +91,7 @@ def size_of(item: Mapping[str, Any]) -> int:
 
 def arguments_for(items: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return the undo module's arguments. Items that have the same neighbours refer to one list."""
+    # Items share their `Preserved` objects, so `id` finds the equal ones without comparing long lists.
     distinct = {id(item["neighbours"]): item["neighbours"] for item in items if "neighbours" in item}
     numbers = {key: number for number, key in enumerate(distinct)}
     return {

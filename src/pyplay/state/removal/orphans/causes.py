@@ -1,6 +1,6 @@
 """Name the edit that has made each orphan, so that a plan can sum up its removals: "role db is gone from the play".
 
-A cause only explains. `evidence.judge` has already decided that the claim has ended.
+A cause only explains. `evidence.ruling_on` has already decided that the claim has ended.
 
 The ledger has the sources of variables, but not their values. So a variable is named only if nothing else can be the
 reason, and otherwise the task is. Task names are not rendered, since that would show values.
@@ -37,7 +37,7 @@ _NOT_NEEDED = "no longer needed by any resource"
 
 
 class _PlayContents(NamedTuple):
-    """The names of a play's `roles`, the `labels` of its named tasks, and the `_address_in_role` of its tasks."""
+    """The names of a play's `roles`, the `labels` of its named tasks, and its tasks' addresses within roles."""
 
     roles: set[str]
     labels: set[str]
@@ -75,25 +75,26 @@ class Causes:
     def _with_corrected_evidence(self, removal: Removal, scope: ScopeClaims) -> Removal:
         """Return `removal` so that it does not call a task gone which only has a new address."""
         if removal.advice.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
-            return removal.with_advice(evidence=str(Reason.NOT_ASKED_FOR))
+            return removal.with_advice(evidence=str(Reason.NOT_DECLARED))
         return removal
 
     def _of_claim(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:
+        """Return the cause for which `claim` has ended."""
         ruling = scope.ruling(entry, claim)  # there is none for a user who only leaves groups
         reason = ruling.reason if ruling else ""
         if not reason:
-            return _not_asked_for(claim)
+            return _no_longer_declared(claim)
         if reason is Reason.HOST_HAS_LEFT:
             return "the host is no longer in the play"
-        # The task is still there, but no longer asks for the resource.
+        # The task is still there, but no longer declares the resource.
         if reason is not Reason.TASK_IS_GONE:
-            return self._of_variable(entry, claim) or _not_asked_for(claim)
+            return self._of_variable(entry, claim) or _no_longer_declared(claim)
         if self._has_new_address(claim, scope):
-            return _not_asked_for(claim)
+            return _no_longer_declared(claim)
         role = self._lost_role(claim)
         if role and not claim.secret:  # its address may hold the secret
             return f"role {role} was removed from the play"
-        return f"{_task_of(claim)} is no longer in the project"
+        return f"{_describe_task(claim)} is no longer in the project"
 
     def _has_new_address(self, claim: Claim, scope: ScopeClaims) -> bool:
         """Whether the task of `claim` still exists, although none has its address.
@@ -132,7 +133,7 @@ class Causes:
         return self._plays[prefix]
 
     def _of_variable(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return the cause if the task is as it was, and one variable alone has left the resource out. Else ""."""
+        """Return the cause if the task is as it was, and one variable alone omits the resource. Otherwise ""."""
         coverage = self._coverage
         record = coverage.records.of(entry, claim)
         evaluation = coverage.deciding_evaluation(claim)
@@ -158,11 +159,11 @@ class Causes:
         return _change_of(coverage.portable(read), record) if is_decisive else ""
 
 
-def _not_asked_for(claim: Claim) -> str:
-    return f"no longer declared by {_task_of(claim)}"
+def _no_longer_declared(claim: Claim) -> str:
+    return f"no longer declared by {_describe_task(claim)}"
 
 
-def _task_of(claim: Claim) -> str:
+def _describe_task(claim: Claim) -> str:
     name = claim.title if claim.secret else claim.name
     return f"the task '{name}'" if name else "its task"
 

@@ -1,8 +1,8 @@
-"""Find out what has become of the task that once asked for a resource, when the plan no longer does.
+"""Find out what has become of the task that once declared a resource, when the plan no longer does.
 
 A claim says that the task "Sites" wrote `blog.conf` on web1. Is that task still in the project? Is web1 still in its
-play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout asked for the file
-since? `evidence.judge` decides from the answers whether the file may go.
+play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout declared the file
+since? `evidence.ruling_on` decides from the answers whether the file may go.
 
 One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
 """
@@ -83,7 +83,7 @@ class PlanCoverage:
         return InputComparison(self._remover.project, self._remover.ledger, self._trace, self._git)
 
     def tasks_with_doubts(self, record: ReadRecord | None = None, sources: str = "") -> UncertainTasks:
-        """Return the tasks with a doubt: those that may want more than the plan shows.
+        """Return the tasks with a doubt: those that may declare more than the plan shows.
 
         That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
         `sources` is the digest of its inventory sources.
@@ -92,7 +92,7 @@ class PlanCoverage:
 
         missing_inputs = self._missing(record, sources)
         if missing_inputs not in self._tasks_with_doubts:
-            self._tasks_with_doubts[missing_inputs] = self._created(UncertainTasks, missing_inputs)
+            self._tasks_with_doubts[missing_inputs] = self._with_plan(UncertainTasks, missing_inputs)
         return self._tasks_with_doubts[missing_inputs]
 
     def remaining_doubts(
@@ -101,9 +101,11 @@ class PlanCoverage:
         """Like `tasks_with_doubts`, with only the doubts that no experiment settles."""
         from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts  # noqa: PLC0415  # only if there is a doubt
 
-        key = self._missing(record, sources), new_omissions
+        missing_inputs = self._missing(record, sources)
+        key = missing_inputs, new_omissions
         if key not in self._remaining_doubts:
-            self._remaining_doubts[key] = self._created(partial(RemainingDoubts, new_omissions=new_omissions), key[0])
+            create = partial(RemainingDoubts, new_omissions=new_omissions)
+            self._remaining_doubts[key] = self._with_plan(create, missing_inputs)
         return self._remaining_doubts[key]
 
     def _missing(self, record: ReadRecord | None, sources: str) -> MissingInputs:
@@ -111,7 +113,8 @@ class PlanCoverage:
             self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
         return self._missing_inputs[record, sources]
 
-    def _created[T](self, create: Callable[..., T], missing: MissingInputs) -> T:
+    def _with_plan[T](self, create: Callable[..., T], missing: MissingInputs) -> T:
+        """Call `create`, the constructor of `UncertainTasks` or a subclass, with the arguments for this plan."""
         limit = Reason.LIMITED if self._remover.hosts.is_limited else ""
         return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
 
@@ -123,18 +126,18 @@ class PlanCoverage:
         return self._digests.setdefault(address, "") in record.tasks
 
     @cached_property
-    def _last_wanted(self) -> LastDeclared:
+    def _last_declared(self) -> LastDeclared:
         return LastDeclared(self._remover.ledger, self.stack)
 
     def newer_checkout(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return a doubt if a git checkout that is ahead of this one has asked for the resource, and otherwise "".
+        """Return a doubt if a git checkout that is ahead of this one has declared the resource, and otherwise "".
 
         A colleague may have added its task in a commit that this checkout lacks. The task then only looks deleted.
         """
         record = self.records.of(entry, claim)
-        wanted = self._last_wanted.of(claim.host, claim.order)
+        last_run = self._last_declared.of(claim.host, claim.order)
         runs = [(record.run, record.checkout)] if record else []
-        runs.append((wanted.name, wanted.checkout))
+        runs.append((last_run.name, last_run.checkout))
         for run, checkout in runs:
             if lacking := self._git.lacks(checkout):
                 return f"the resource was declared in run {run} with {lacking}, which this checkout does not have"
@@ -200,7 +203,7 @@ class PlanCoverage:
         return ""
 
     def _found_existing(self, host: str) -> dict[ResourceId, list[tuple[str, Resource]]]:
-        """Return the resources that the steps of `host` want and need not create, each with its scope."""
+        """Return the resources that the steps of `host` declare and need not create, each with its scope."""
         if host not in self._existing:
             existing = self._existing[host] = {}
             for step in self.plan.hosts.get(host, HostPlan()).steps:
@@ -212,7 +215,7 @@ class PlanCoverage:
     def _deciding_address(self, claim: Claim) -> str:
         """Return the stable address of the task of `claim`, or of the include that has kept the host from it.
 
-        The tasks of a skipped include are not loaded, but nobody has deleted them. So the include is judged instead.
+        The tasks of a skipped include are not loaded, but nobody has deleted them. So the include is evaluated instead.
         """
         evaluated, entered = self.reached(claim.host)
         include = self.loaded.include_of(claim.address)
@@ -240,9 +243,10 @@ class PlanCoverage:
         record = self.records.of(entry, claim)
         task_exists = address in self.loaded.addresses
         is_in_play = any(Address(address).is_inside(play) for play in plays)
-        if not task_exists and not doubt:
+        may_have_been_regrouped = record is None or record.regrouped  # by a task, and not by the inventory
+        if not doubt and not task_exists:
             doubt = self.tasks_with_doubts(record, claim.sources).missing_tasks or self._empty_role
-        elif not (is_in_play or doubt) and (record is None or record.regrouped):  # else the inventory had put it there
+        elif not doubt and not is_in_play and may_have_been_regrouped:
             doubt = self.tasks_with_doubts(record, claim.sources).about_leaving
         return Evidence(
             doubt=doubt,

@@ -60,7 +60,7 @@ class Doubts:
         variables: The same for single variables, by name.
         play_hosts: Why the hosts of a play may be fewer than usual, apart from `--limit`.
         groups: Why the groups may lack hosts.
-        regrouping: The doubt of `--limit`, if a task might have changed the groups on a host that it leaves out.
+        regrouping: The doubt of `--limit`, if a task might have changed the groups on a host that it excludes.
         patterns: By play id, why its `hosts` may match fewer hosts than usual.
     """
 
@@ -88,7 +88,7 @@ class Doubts:
                 self.variables |= {name: f"`{name}` depends on the host's state" for name in names_set_by(task)}
 
     def about(self, reads: Iterable[Read], play: Play, earlier_doubt: str = "", *, has_facts: bool = True) -> str:
-        """Return why `reads` are no evidence of what the user wants, or "".
+        """Return why `reads` are no evidence of the user's decision, or "".
 
         `earlier_doubt` applies to all variables of the host, as after a rescued failure. `has_facts` says whether the
         host's facts had been gathered.
@@ -143,7 +143,7 @@ class Doubts:
         return read.source == read_log.FACT or is_absent_fact or name in self._facts
 
     def _is_limited(self, play: Play) -> bool:
-        """Whether `--limit` leaves out a host that `play` would have."""
+        """Whether `--limit` excludes a host that `play` would have."""
         if play.id not in self._limited_plays:
             analyses = analyses_of(self._project, [play])
             unlimited = replace(analyses, options=replace(analyses.options, limit=None))

@@ -1,10 +1,10 @@
-"""The rule that decides whether a task has stopped asking for a resource, so that a prune may remove it.
+"""The rule that decides whether a task has stopped declaring a resource, so that a prune may remove it.
 
 That a plan lacks the resource does not end the claim: its task may have been skipped by accident. A claim ends only for
 one of three reasons:
 
 - its task was deleted;
-- its task was evaluated with all its inputs, and left the resource out;
+- its task was evaluated with all its inputs, and omitted the resource;
 - its host is no longer in the task's play.
 
 `scope_claims` gathers the evidence. The rule stands apart from that so that it can be read and tested as a whole.
@@ -20,7 +20,7 @@ class Reason(StrEnum):
     """The reasons in a `Ruling` that other code looks for. Each value is what the user reads."""
 
     TASK_IS_GONE = "its task is no longer in the project"
-    NOT_ASKED_FOR = "no longer declared by its task"
+    NOT_DECLARED = "no longer declared by its task"
     HOST_HAS_LEFT = "its host is still in the inventory, but no longer in the play"
     UNDECIDED = "the task's result is not known until apply"
     LIMITED = "--limit excludes some hosts"
@@ -30,10 +30,11 @@ class Reason(StrEnum):
 
 
 class Evidence(NamedTuple):
-    """What a plan knows about a claim whose task no longer asks for the resource in that plan.
+    """What a plan knows about a claim whose task no longer declares the resource in that plan.
 
     Attributes:
-        doubt: Why the claim's task, or one that may have taken its place, may still want the resource. Empty if none.
+        doubt: Why the claim's task, or one that may have taken its place, may still declare the resource. Empty if
+            none.
         task_exists: Whether the project has the task, or a skipped include that may contain it.
         is_in_play: Whether the host is in the task's play.
         is_evaluated: Whether that task or include was evaluated on the host.
@@ -56,7 +57,7 @@ class Ruling(NamedTuple):
     reason: str
 
 
-def judge(evidence: Evidence) -> Ruling:
+def ruling_on(evidence: Evidence) -> Ruling:
     """Decide whether a claim has ended."""
     if evidence.doubt:
         return Ruling(has_ended=False, reason=evidence.doubt)
@@ -65,7 +66,7 @@ def judge(evidence: Evidence) -> Ruling:
     if not evidence.has_record:
         return Ruling(has_ended=False, reason=Reason.NO_RECORD)
     if evidence.is_in_play and evidence.is_evaluated:
-        return Ruling(has_ended=True, reason=Reason.NOT_ASKED_FOR)
+        return Ruling(has_ended=True, reason=Reason.NOT_DECLARED)
     if not evidence.is_in_play and evidence.has_same_sources:
         return Ruling(has_ended=True, reason=Reason.HOST_HAS_LEFT)
     missing = "its task was not reached" if evidence.is_in_play else "the ledger has no record of its inventory sources"

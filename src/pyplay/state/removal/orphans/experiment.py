@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
 
 
-class Declarations(NamedTuple):
+class RevisionResult(NamedTuple):
     """What the plan of a revision has found on one host. Items are named by their task's address and loop key.
 
     Attributes:
@@ -62,7 +62,7 @@ class Experiment:
         self._coverage = coverage
         self._trace = trace
         self._ledger = ledger
-        self._results: dict[str, tuple[Mapping[str, Declarations], frozenset[Evaluation]]] = {}  # by revision
+        self._results: dict[str, tuple[Mapping[str, RevisionResult], frozenset[Evaluation]]] = {}  # by revision
 
     def settles(self, owners: PossibleOwners, entry: LedgerEntry, claim: Claim, groups: AbstractSet[str]) -> bool:
         """Whether only the earlier revision declares the resource of `claim`, or else these `groups` for its user."""
@@ -71,12 +71,13 @@ class Experiment:
         revision = next((run.revision for run in runs), "")
         if not revision or self._has_doubt(owners, entry, claim, None, frozenset()):
             return False
-        by_host, new_omissions = self._planned(revision)
+        by_host, new_omissions = self._result_for(revision)
         earlier = by_host.get(claim.host)
         if earlier is None:
             return False
         steps = self._coverage.steps_by_address(claim.host).get(claim.address, ())
-        has_lost_item = claim.address + claim.item in earlier.undecided and all(s.key != claim.item for s in steps)
+        is_item_gone = all(step.key != claim.item for step in steps)
+        has_lost_item = claim.address + claim.item in earlier.undecided and is_item_gone
         is_declared = entry.key in earlier.resources and groups <= earlier.resources[entry.key]
         return (is_declared or has_lost_item) and not self._has_doubt(owners, entry, claim, earlier, new_omissions)
 
@@ -85,10 +86,10 @@ class Experiment:
         """The applies that have a revision, newest first."""
         return [run for run in reversed(runs_by_stack(self._ledger).get(self._coverage.stack, ())) if run.revision]
 
-    def _planned(self, revision: str) -> tuple[Mapping[str, Declarations], frozenset[Evaluation]]:
+    def _result_for(self, revision: str) -> tuple[Mapping[str, RevisionResult], frozenset[Evaluation]]:
         """Return what `revision` declares on each host, and the current evaluations that omit more than it does."""
         if revision not in self._results:
-            by_host: dict[str, Declarations] = {}
+            by_host: dict[str, RevisionResult] = {}
             if plan_revision := self._trace.plan_revision:
                 by_host = plan_revision(revision, self._coverage.plan.hosts, self._summary) or by_host
             new_omissions = frozenset(
@@ -100,12 +101,13 @@ class Experiment:
             self._results[revision] = by_host, new_omissions
         return self._results[revision]
 
-    def _summary(self, plan: Plan, trace: Trace) -> dict[str, Declarations]:
+    def _summary(self, plan: Plan, trace: Trace) -> dict[str, RevisionResult]:
         """Return the declarations of the `plan` of a revision, by host."""
-        by_host: dict[str, Declarations] = {}
+        by_host: dict[str, RevisionResult] = {}
         for host, host_plan in plan.hosts.items():
             omissions = {address: _omissions(evaluation) for address, evaluation in trace.by_host[host].items()}
-            found = by_host[host] = Declarations({}, set(omissions), set(), omissions)
+            found = RevisionResult(resources={}, items=set(omissions), undecided=set(), omissions=omissions)
+            by_host[host] = found
             for step in host_plan.steps:
                 found.items.add(step.address + step.key)
                 for report in reports_of(self._coverage.stack, host, step, self._ledger.codec, with_blobs=False):
@@ -122,10 +124,10 @@ class Experiment:
         owners: PossibleOwners,
         entry: LedgerEntry,
         claim: Claim,
-        earlier: Declarations | None,
+        earlier: RevisionResult | None,
         new_omissions: frozenset[Evaluation],
     ) -> bool:
-        """Whether the current revision may want the resource. Without `earlier`, assume the best of that plan."""
+        """Whether the current revision may declare the resource. Without `earlier`, assume its best outcome."""
         coverage = self._coverage
         remaining = coverage.remaining_doubts(coverage.records.of(entry, claim), claim.sources, new_omissions)
         steps = coverage.plan.hosts.get(claim.host, HostPlan()).steps
@@ -137,7 +139,9 @@ class Experiment:
             if is_item_skipped or any(_looks_at(step, entry.key.identity) for step in findings):
                 return True
         tasks = (
-            task for task in _tasks(remaining, claim, steps) if not _is_other_item(task.step, entry, claim, earlier)
+            task
+            for task in _tasks_with_doubt(remaining, claim, steps)
+            if not _is_other_item(task.step, entry, claim, earlier)
         )
         return owners.is_among(tasks, entry, claim)
 
@@ -151,7 +155,7 @@ def _omissions(evaluation: Evaluation) -> Counter[str]:
     return omissions
 
 
-def _tasks(remaining: RemainingDoubts, claim: Claim, steps: Iterable[Step]) -> Iterator[TaskWithDoubt]:
+def _tasks_with_doubt(remaining: RemainingDoubts, claim: Claim, steps: Iterable[Step]) -> Iterator[TaskWithDoubt]:
     """Yield the tasks of the host of `claim` that keep their doubt, and those of its `steps` that do."""
     yield from remaining.from_task_text(claim.host)
     for step in steps:
@@ -162,7 +166,7 @@ def _tasks(remaining: RemainingDoubts, claim: Claim, steps: Iterable[Step]) -> I
             yield TaskWithDoubt(step, doubt)
 
 
-def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: Declarations | None) -> bool:
+def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: RevisionResult | None) -> bool:
     """Whether `step` is another item of the task of `claim` or of its include, and has not taken its place."""
     item = step.address + step.key
     if step.open_ended or (claim.address + claim.item).startswith(item.removesuffix("[]")):

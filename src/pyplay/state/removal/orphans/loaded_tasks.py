@@ -1,7 +1,7 @@
 """List a project's tasks for a prune: those that the plan has loaded, and those behind the includes that it skipped.
 
-A skipped `include_tasks: web.yml` loads nothing, but the tasks of `web.yml` may still want their resources. So the file
-is read here, without running it. That is impossible if its name is a template.
+A skipped `include_tasks: web.yml` loads nothing, but the tasks of `web.yml` may still declare their resources. So the
+file is read here, without running it. That is impossible if its name is a template.
 """
 
 from __future__ import annotations
@@ -50,7 +50,9 @@ class LoadedTasks:
 
     def include_of(self, address: str) -> Include | None:
         """Return the innermost include around `address`."""
-        for inner in Address(address).lineage() if self.includes else ():
+        if not self.includes:
+            return None
+        for inner in Address(address).lineage():
             # `stable_address` drops the loop item of an include only if a separator follows it.
             include = Address(stable_address(Address(inner).parent.prefix)).parent.text
             if include in self.includes:

@@ -1,12 +1,12 @@
-"""Take back the groups that were appended to a user who is still managed, once no task asks for them.
+"""Revoke the groups that were appended to a user who is still managed, once no task declares them.
 
-Say that `user: {name: ann, groups: [docker, sudo], append: true}` loses `sudo`. The module never takes a group away
+For example, `user: {name: ann, groups: [docker, sudo], append: true}` loses `sudo`. The module never takes a group away
 under `append`, and ann is no orphan, so neither the task nor an ordinary removal would end that membership.
 
 A group is revoked only if pyplay has added it, and with the same evidence as any other removal of a prune. Any other
 membership that tasks have stopped declaring is access that the prune leaves, until `--prune-existing` has its key.
 
-Each claim on the user lists the groups that its task asked for.
+Each claim on the user lists the groups that its task declared.
 """
 
 from __future__ import annotations
@@ -54,7 +54,8 @@ def with_revocations(
     for entry in entries:
         if entry.key.kind != "user" or entry.attributes is None or "groups" in entry.secret:
             continue
-        orphan, added = orphans.get(entry.key), _added_groups(remover, entry)
+        orphan = orphans.get(entry.key)
+        added = _added_groups(remover, entry)
         claims = [claim for claim in entry.last_claims if claim.stack == scope.stack and remover.hosts.covers(claim)]
         is_protected = any(claim.lifecycle.get("destroy") is False for claim in entry.last_claims)
         if is_protected or not (claims and (added or declared_groups(entry))):
@@ -67,10 +68,11 @@ def with_revocations(
         undeclared = _undeclared(scope, entry, planned)
         revoked = {each for each in undeclared if existing.has_key(LedgerEntry(key=membership_key(entry, each)))}
         if not (orphan or entry.ended):
-            revoked |= _surely_unwanted(scope, entry, planned, added)
+            revoked |= _surely_undeclared(scope, entry, planned, added)
         elif orphan and orphan.changes:  # restoring the account takes it out of the groups that pyplay has added
             undeclared -= added
-            revoked |= added if revoked else set()
+            if revoked:  # the revocation takes the place of that restoration
+                revoked |= added
         if revoked:
             revocations[entry.key] = _revocation(remover, scope, entry, claims, revoked)
         if undeclared - revoked and can_log_in(entry):
@@ -98,18 +100,18 @@ def _undeclared(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim])
     planned_tasks = {claim.claimant for claim in planned}
     lasting = (claim for claim in user.claims if claim.claimant not in planned_tasks and not scope.ends(user, claim))
     declared = declared_groups(user)
-    return declared - _wanted((*planned, *lasting), declared)
+    return declared - _possibly_declared((*planned, *lasting), declared)
 
 
-def _surely_unwanted(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim], groups: set[str]) -> set[str]:
-    """Return `groups` without those that a task wants, or may still want."""
-    groups = groups - _wanted(planned, groups)
+def _surely_undeclared(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim], groups: set[str]) -> set[str]:
+    """Return `groups` without those that a task declares, or may still declare."""
+    groups = groups - _possibly_declared(planned, groups)
     if not groups:
         return groups
     conclusive = _conclusive_claims(scope, user, planned, groups)
     if len(conclusive) < len(user.claims):  # any other group may have come from one of the other tasks
         groups &= {group for claim in conclusive for group in watched_groups(claim.watched)}
-        groups -= _wanted((claim for claim in user.claims if claim not in conclusive), groups)
+        groups -= _possibly_declared((claim for claim in user.claims if claim not in conclusive), groups)
     return groups
 
 
@@ -119,7 +121,7 @@ def _revocation(
     """Return the removal that takes `user` out of `groups`, in the name of the claim that has most of them."""
     claim = max(claims, key=lambda claim: len(groups & watched_groups(claim.watched)))
     ruling = scope.ruling(user, claim)
-    why = ruling.reason if ruling else Reason.NOT_ASKED_FOR
+    why = ruling.reason if ruling else Reason.NOT_DECLARED
     attributes = user.attributes or {}
     return Removal(
         entry=user,
@@ -145,7 +147,7 @@ def _planned_claims(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) ->
 def _conclusive_claims(
     scope: ScopeClaims, entry: LedgerEntry, planned: Iterable[Claim], groups: set[str]
 ) -> list[Claim]:
-    """Return the recorded claims whose tasks are known to want no more than the `planned` claims show."""
+    """Return the recorded claims whose tasks are known to declare no more than the `planned` claims show."""
     planned_tasks = {claim.claimant for claim in planned}
 
     def is_conclusive(claim: Claim) -> bool:
@@ -156,16 +158,16 @@ def _conclusive_claims(
     return list(filter(is_conclusive, entry.claims))
 
 
-def _wanted(claims: Iterable[Claim], groups: set[str]) -> set[str]:
-    """Return those of `groups` that `claims` may want. That is all of them if a task sets or ignores `groups`."""
-    wanted: set[str] = set()
+def _possibly_declared(claims: Iterable[Claim], groups: set[str]) -> set[str]:
+    """Return those of `groups` that `claims` may declare. That is all of them if a task sets or ignores `groups`."""
+    declared: set[str] = set()
     for claim in claims:
         if "groups" in claim.watched or {"groups", "all"}.intersection(claim.lifecycle.get("ignore_changes", ())):
             return groups
-        wanted |= watched_groups(claim.watched)
-    return wanted & groups
+        declared |= watched_groups(claim.watched)
+    return declared & groups
 
 
 def is_still_revoked(removal: Removal, entry: LedgerEntry, run: str) -> bool:
-    """Whether no task of the apply named `run` has asked for a group that `removal` revokes."""
-    return not _wanted((claim for claim in entry.claims if claim.run == run), set(removal.revoked))
+    """Whether no task of the apply named `run` has declared a group that `removal` revokes."""
+    return not _possibly_declared((claim for claim in entry.claims if claim.run == run), set(removal.revoked))

@@ -1,7 +1,8 @@
 """Find the inputs that an earlier apply had and this plan lacks, so that a prune does not take that for a decision.
 
-Say that `loop: "{{ sites | default([]) }}"` was applied with `-e sites=…`, and the option is now forgotten. The loop is
-empty, but nobody wants the sites gone. The claim's read record says what that apply read, and from which source.
+For example, `loop: "{{ sites | default([]) }}"` was applied with `-e sites=…`, and the option is now forgotten. The
+loop is empty, but nobody has decided to remove the sites. The claim's read record says what that apply read, and from
+which source.
 
 A `Read` is a kind, a name and the source of the value, such as `(variable, sites, group_vars/web.yml)`. The source is
 "" if there was no value.
@@ -55,7 +56,7 @@ _MUST_EXIST = {
 }
 """The doubts about what must exist even if no apply has read it, since the playbook may have a typo in its name."""
 
-_Input = tuple[str, str]  # what a read asks for: its kind and name
+_Input = tuple[str, str]  # the kind and name of a read
 _OF_THE_PLAYBOOK = (read_log.PRESENT, read_log.TASK)  # the sources that stand for `vars` and for `set_fact`
 _UNDEFINED = ""  # the source of a variable that nothing defines
 

@@ -1,11 +1,11 @@
-"""Find the tasks that may still want a recorded resource, although the plan does not list it. A prune keeps it then.
+"""Find the tasks that may still declare a recorded resource, although the plan does not list it. A prune keeps it then.
 
 The candidates are the tasks with a doubt (see `uncertain_tasks`), such as one that is skipped because of a registered
 result.
 
-The task that made the resource is a possible owner if it has a doubt. But another task can be one, too. Say that "Copy
-key" wrote `/etc/app/key`, and is then renamed to "Install key". It has `when: not key.stat.exists`, so it is skipped
-and names no resource. The old task looks deleted, and its file looks unwanted.
+The task that made the resource is a possible owner if it has a doubt. But another task can be one, too. For example,
+"Copy key" wrote `/etc/app/key`, and is then renamed to "Install key". It has `when: not key.stat.exists`, so it is
+skipped and names no resource. The old task looks deleted, and its file looks like an orphan.
 
 So a task with a doubt also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits
 the resource. A wrong guess only keeps a resource.
@@ -54,10 +54,10 @@ class PossibleOwners:
     def __init__(self, coverage: PlanCoverage, entries: Collection[LedgerEntry]) -> None:
         self._coverage = coverage
         self._entries = entries
-        self._owners: dict[tuple[object, ...], _Index] = {}  # a cache for `_owners_for`
+        self._owners: dict[tuple[object, ...], _OwnerIndex] = {}  # a cache for `_owners_for`
 
     def doubt(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return why some task may still want the resource of `claim`, or "" if none may."""
+        """Return why some task may still declare the resource of `claim`, or "" if none may."""
         owner = self._likeliest(entry, claim)
         if owner is None:
             return ""
@@ -75,12 +75,12 @@ class PossibleOwners:
 
     def is_among(self, tasks: Iterable[TaskWithDoubt], entry: LedgerEntry, claim: Claim) -> bool:
         """Whether one of `tasks` is a possible owner of the resource."""
-        owners, record = _Index(), self._coverage.records.of(entry, claim)
+        owners, record = _OwnerIndex(), self._coverage.records.of(entry, claim)
         for task in tasks:
             self._add_owner(owners, task, claim, record)
         return self._first_of(owners, entry, claim) is not None
 
-    def _first_of(self, owners: _Index, entry: LedgerEntry, claim: Claim) -> _Owner | None:
+    def _first_of(self, owners: _OwnerIndex, entry: LedgerEntry, claim: Claim) -> _Owner | None:
         candidates = owners.matching(entry.key.identity)
         if entry.key.kind == "service":  # its task may name it by an alias, such as `mysql` for `mariadb.service`
             candidates |= owners.matching(_subject_in(self._coverage.arguments_of(claim)))
@@ -107,16 +107,16 @@ class PossibleOwners:
         addresses = self._coverage.loaded.addresses
         return include is not None and include not in addresses and address not in addresses
 
-    def _owners_for(self, claim: Claim, record: ReadRecord | None) -> _Index:
+    def _owners_for(self, claim: Claim, record: ReadRecord | None) -> _OwnerIndex:
         """Return the tasks with a doubt that may be the task of `claim`, even if that was renamed or moved since."""
         key = claim.host, stable_address(claim.address), claim.action, claim.sources, claim.run, record
         if key not in self._owners:
-            owners = self._owners[key] = _Index()
+            owners = self._owners[key] = _OwnerIndex()
             for task in self._coverage.tasks_with_doubts(record, claim.sources).of(claim.host):
                 self._add_owner(owners, task, claim, record)
         return self._owners[key]
 
-    def _add_owner(self, owners: _Index, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> None:
+    def _add_owner(self, owners: _OwnerIndex, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> None:
         """Add `task` to `owners` if it resembles the task of `claim`. A wrong guess only keeps a resource."""
         step = task.step
         is_own = self._is_task_of(claim, task)
@@ -175,7 +175,7 @@ class PossibleOwners:
         return not had_claims and not task.step.keywords.handler
 
 
-class _Index:
+class _OwnerIndex:
     """The tasks with a doubt that may be the task of one claim.
 
     Some count `always`, and others only if the resource's identity (its path or name) has a certain ending, or

@@ -1,7 +1,7 @@
 """Find the doubts that a plan of an earlier revision cannot settle. See `experiment`.
 
 That plan reads the same hosts, so their state cannot be why only the earlier revision declares a resource. But it can
-be why the current one does not show a resource that it wants:
+be why the current one does not show a resource that it declares:
 
     - stat: {path: /etc/app.key}
       register: key
@@ -56,6 +56,7 @@ class RemainingDoubts(UncertainTasks):
         super().__init__(*args, **options)
 
     def _add(self, evaluation: Evaluation) -> None:
+        """Find the doubt of `evaluation`. Only a missing input or a new omission casts doubt on other tasks."""
         task = evaluation.task
         doubts = self._doubts
         play = self._loader.plays[task.play_id]
@@ -80,6 +81,7 @@ class RemainingDoubts(UncertainTasks):
             self._doubt_fallbacks(evaluation, doubt_about)
 
     def _is_withheld(self, evaluation: Evaluation) -> bool:
+        """Whether a failure or the host's state may have kept the task from declaring a resource."""
         task = evaluation.task
         findings = self.findings[evaluation]
         if evaluation.unfinished in (Verdict.FAILURE, Verdict.CONTINGENT):
@@ -94,13 +96,16 @@ class RemainingDoubts(UncertainTasks):
         return bool(findings) and task.kind in INCLUDES and task.loop is None  # a result has chosen the file
 
     def _has_state(self, reads: Iterable[Read]) -> bool:
-        return any(
-            read.kind == STATE
-            or (read.kind == VARIABLE and (read.name in self._state_variables or self._doubts.is_changing_fact(read)))
-            for read in reads
-        )
+        return any(map(self._is_state, reads))
+
+    def _is_state(self, read: Read) -> bool:
+        """Whether the value of `read` depends on the host's state."""
+        if read.kind != VARIABLE:
+            return read.kind == STATE
+        return read.name in self._state_variables or self._doubts.is_changing_fact(read)
 
     def _findings_in(self, reads: Iterable[Read], task: Task) -> set[str]:
+        """Return the addresses of the tasks whose results have gone into the `reads` of `task`."""
         names = {read.name.removeprefix("ansible_facts.") for read in reads if read.kind == VARIABLE}
         findings = set[str]().union(*(self._findings_by_variable[name] for name in names))
         for (include, loop_variable), of_items in self._include_items.items():

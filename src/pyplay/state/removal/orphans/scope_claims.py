@@ -1,8 +1,8 @@
 """Decide which claims in one scope have ended, by comparing them with a plan.
 
 If the plan has the same task with the same resource, the claim lasts, and nothing is to be decided. For any other
-claim, this module asks `possible_owners` whether a skipped task may still want the resource, and `coverage` what has
-become of its own task. `evidence.judge` then decides.
+claim, this module asks `possible_owners` whether a skipped task may still declare the resource, and `coverage` what has
+become of its own task. `evidence.ruling_on` then decides.
 
 It also collects what the plan still manages or uses in the scope, since an orphan stays while something needs it.
 """
@@ -23,8 +23,8 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.state.recording.worker.protection import RULE as PREVENT_DESTROY
 from pyplay.state.removal.common.needs import needs_of, users_of
-from pyplay.state.removal.common.retention import PlannedResources, task_of
-from pyplay.state.removal.orphans.evidence import Evidence, Ruling, judge
+from pyplay.state.removal.common.retention import PlannedResources, stable_task_of
+from pyplay.state.removal.orphans.evidence import Evidence, Ruling, ruling_on
 from pyplay.state.removal.orphans.possible_owners import PossibleOwners
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ class ScopeClaims:
         self._settled: dict[tuple[Key, int], bool] = {}  # by resource and `Claim.order`
         self._hosts = tuple(hosts)
         steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
-        # Whose calls run on this machine.
+        # The steps whose calls run on this machine.
         self._local_steps = [step for host, step in steps if (step.scope or host) == scope]
         # Each resource of this scope that the plan manages, with its host and step.
         self._managed = [
@@ -103,9 +103,9 @@ class ScopeClaims:
         tasks: set[tuple[str, str]] = set()
         for entry in self._entries:
             recorded = {(claim.host, stable_address(claim.address)) for claim in entry.claims if not claim.implied}
-            planned = {(host, stable_address(step.address)) for host, step in self.steps_for(entry)}
-            if planned - recorded:
-                tasks |= recorded - planned
+            current = {(host, stable_address(step.address)) for host, step in self.steps_for(entry)}
+            if current - recorded:
+                tasks |= recorded - current
         return tasks
 
     def has_ended_claims(self) -> bool:
@@ -113,20 +113,20 @@ class ScopeClaims:
         return any(self.ends(entry, claim) for entry in self._entries for claim in entry.claims)
 
     @cached_property
-    def wanted(self) -> PlannedResources:
+    def planned(self) -> PlannedResources:
         """The resources that the steps manage or rely on."""
-        wanted = PlannedResources(used=self._used_resources())
+        planned = PlannedResources(used=self._used_resources())
         for _, step, resource in self._managed:
-            wanted.resources[resource.id] = resource
+            planned.resources[resource.id] = resource
             # With `force: false`, `copy` and `template` leave the content of an existing file alone.
             if traits_of(step.action).whole_file and read_boolean((step.arguments or {}).get("force")) is not False:
-                wanted.whole.add(resource.id.identity)
-        return wanted
+                planned.whole.add(resource.id.identity)
+        return planned
 
     def _used_resources(self) -> dict[ResourceId, str]:
         """Return what tasks rely on without managing it, such as a `chdir` directory, each with a task's name."""
         replacing = self._coverage.replacing
-        uses = Uses(self._entries)
+        uses = _UsedResources(self._entries)
         used = self._used_by_skipped_tasks(uses)
         for step in self._local_steps:
             used |= dict.fromkeys(uses.of(step), step.name)
@@ -135,7 +135,7 @@ class ScopeClaims:
                 used.pop(entry.key.id, None)
         return used
 
-    def _used_by_skipped_tasks(self, uses: Uses) -> dict[ResourceId, str]:
+    def _used_by_skipped_tasks(self, uses: _UsedResources) -> dict[ResourceId, str]:
         """Return what the tasks rely on that are skipped only because an input is missing, such as a forgotten `-e`.
 
         An input is missing if a read record has it and the plan does not, so each record may point to other tasks.
@@ -178,12 +178,12 @@ class ScopeClaims:
             return None  # the resource stays anyway, and dropping this claim would silently lift its protection
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:  # an implied claim, as explained above
             return Ruling(has_ended=True, reason="")
-        if claim.along and name.kind == "package" and task_of(claim) in self._tasks_with_dropped_packages:
+        if claim.along and name.kind == "package" and stable_task_of(claim) in self._tasks_with_dropped_packages:
             return Ruling(has_ended=True, reason="")
         # Any other implied claim lasts while the plan has its task.
         if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
             return None
-        ruling = judge(self._evidence(entry, claim))
+        ruling = ruling_on(self._evidence(entry, claim))
         # The task only looks deleted if a colleague has added it in a commit that this git checkout lacks.
         if ruling.has_ended and (newer := coverage.newer_checkout(entry, claim)):
             return Ruling(has_ended=False, reason=newer)
@@ -193,7 +193,7 @@ class ScopeClaims:
     def _tasks_with_dropped_packages(self) -> set[tuple[str, str, str]]:
         packages = (entry for entry in self._entries if entry.key.kind == "package" and not self.manages(entry))
         named = ((entry, claim) for entry in packages for claim in entry.claims if not claim.along)
-        return {task_of(claim) for entry, claim in named if not claim.implied and self.ends(entry, claim)}
+        return {stable_task_of(claim) for entry, claim in named if not claim.implied and self.ends(entry, claim)}
 
     def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
         coverage = self._coverage
@@ -216,13 +216,13 @@ class ScopeClaims:
             self._settled[key] = self._experiment().settles(self.owners, entry, claim, set())
         return self._settled[key]
 
-    def is_unwanted(self, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether `claim` has ended, or lasts only because a newer git checkout has asked for its resource."""
+    def is_undeclared(self, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `claim` has ended, or lasts only because a newer git checkout has declared its resource."""
         ruling = self.ruling(entry, claim)
         return ruling is not None and (ruling.has_ended or bool(self._coverage.newer_checkout(entry, claim)))
 
     def is_complete(self, entry: LedgerEntry, claim: Claim, groups: set[str]) -> bool:
-        """Whether the task of `claim`, which the plan still has, surely no longer asks for the user's `groups`."""
+        """Whether the task of `claim`, which the plan still has, surely no longer declares the user's `groups`."""
         coverage = self._coverage
         if coverage.records.of(entry, claim) is None or coverage.newer_checkout(entry, claim):
             return False
@@ -235,7 +235,7 @@ class ScopeClaims:
             others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
             unprotecting = (other for other in others if not other.lifecycle.get(PREVENT_DESTROY))
             self._claimed_by_others[key] = any(other.present for other in unprotecting)
-        return entry.key.id in self.wanted.resources or self._claimed_by_others[key]
+        return entry.key.id in self.planned.resources or self._claimed_by_others[key]
 
     def _planned_addresses(self, host: str) -> set[str]:
         if host not in self._addresses:
@@ -243,10 +243,10 @@ class ScopeClaims:
         return self._addresses[host]
 
 
-class Uses:
+class _UsedResources:
     """Works out which recorded paths a step relies on.
 
-    Say that the task which made `/srv/app` is deleted, but a `command` task still has `chdir: /srv/app`. No task
+    For example, the task which made `/srv/app` is deleted, but a `command` task still has `chdir: /srv/app`. No task
     manages the directory any more, yet pruning it would break the next run. So a prune keeps what is found here.
 
     `entries` are the ledger's entries for one machine. The paths in `chdir` and `creates` are read from the step's

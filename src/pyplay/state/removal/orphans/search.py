@@ -1,6 +1,6 @@
 """Search the ledger for a plan's orphans, scope by scope.
 
-`scope_claims` judges which claims have ended, and this module turns that into removals and notes.
+`scope_claims` decides which claims have ended, and this module turns that into removals and notes.
 
 The plan may lack a resource and yet be unable to show that its claim has ended: its task may have been skipped only
 because a variable is missing. Such a resource is kept, and the user gets the doubt and a command line that removes it.
@@ -22,13 +22,14 @@ from pyplay.state.plan.model.removals import Advice, Disposition, Orphans, Remov
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.recording.git import git_of
 from pyplay.state.removal.common.access import grants_access
-from pyplay.state.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.state.removal.common.batches import current_schedule
 from pyplay.state.removal.common.existing import ExistingResources
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import in_order
 from pyplay.state.removal.common.retention import decide
-from pyplay.state.removal.common.selection import count_left, left_note, removal_command, reopened, with_commands
+from pyplay.state.removal.common.selection import count_left, left_note, reopened
 from pyplay.state.removal.common.stack_notes import stack_notes
+from pyplay.state.removal.common.suggested_commands import removal_command, with_commands
 from pyplay.state.removal.orphans.coverage import PlanCoverage
 from pyplay.state.removal.orphans.memberships import with_revocations
 from pyplay.state.removal.orphans.scope_claims import ScopeClaims
@@ -56,16 +57,19 @@ def search_ledger(
     project = remover.project
     ledger = remover.ledger
     prunes = project.request.prune
-    removals, kept_for_doubt, left_memberships = list[Removal](), list[Removal](), list[Removal]()
+    removals: list[Removal] = []
+    kept_for_doubt: list[Removal] = []
+    left_memberships: list[Removal] = []
     undecided: set[str] = set()  # the names of tasks
-    unwanted: list[ClaimId] = []
-    left = 0
+    undeclared: list[ClaimId] = []
+    left = 0  # the number of resources that earlier prunes have left
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
     causes = None
     existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
     experiment = cache(partial(_new_experiment, coverage, trace, ledger))
 
-    def is_asked_for(entry: LedgerEntry, claim: Claim) -> bool:
+    def is_requested(entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether the options select a resource that an earlier prune has left."""
         is_named = claim.stack == basis.stack and coverage.covers(claim) and prunes and existing.has(entry)
         return is_named or remover.rules.may_remove_data(basis.stack, entry, claim)
 
@@ -76,7 +80,7 @@ def search_ledger(
     for scope, view in each_scope(ledger, sorted(scopes), Entries.ALL if with_members else Entries.WITHOUT_MEMBERS):
         recorded = view.entries(scope) if with_members else view.entries_without_members(scope)
         left_keys = {key for key, entry in recorded.items() if entry.ended}
-        entries = reopened(recorded.values(), is_asked_for)
+        entries = reopened(recorded.values(), is_requested)
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
         found, memberships = _removals_in_scope(remover, in_scope, entries, existing)
         if found:
@@ -88,40 +92,31 @@ def search_ledger(
                 removals.append(replace(advised, was_left=removal.key in left_keys))
         if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
             left += count_left(entries, basis.stack, [entry.key.id for entry in entries if in_scope.manages(entry)])
-        unwanted += (
+        undeclared += (
             (claim.host, claim.order)
             for entry in entries
             for claim in entry.claims
-            if not claim.is_of_member and in_scope.is_unwanted(entry, claim)
+            if not claim.is_of_member and in_scope.is_undeclared(entry, claim)
         )
         if not prunes:
             continue
         left_memberships += memberships
-        staying = list[Removal]()
-        for kept in _kept_for_doubt(in_scope, entries):
-            name = in_scope.owners.undecided_task(kept.entry, kept.claim)
-            if name is None:
-                staying.append(kept)
-            elif kept.entry.ownership is not Ownership.OBSERVED:
-                undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
+        staying, tasks = _split_off_undecided(in_scope, _kept_for_doubt(in_scope, entries))
+        undecided |= tasks
         kept_for_doubt += _with_commands(remover, staying, existing)
-    removals = remover.shared.keep_aliased(removals, plan, basis.machines)
-    removals = remover.shared.keep_replicated(removals, partial(_current_schedule, project), plan)
-    notes = [
-        f"The plan cannot tell which resources the task '{name}' manages, so a prune skips any that it may manage."
-        for name in sorted(undecided)
-    ]
-    notes += left_note(left)
+    spared = remover.shared.keep_aliased(removals, plan, basis.machines)
+    spared = remover.shared.keep_replicated(spared, partial(current_schedule, project), plan)
+    notes = [*map(_undecided_note, sorted(undecided)), *left_note(left)]
     if prunes:
         notes += existing.notes(project.request.prune_existing, project.settings.prune_existing)
-        notes += stack_notes(project, ledger, basis.stack, removals)
+        notes += stack_notes(project, ledger, basis.stack, spared)
         notes += _untracked_modules_note(plan)
-    unwanted += ((removal.claim.host, removal.claim.order) for removal in removals if removal.revoked)
+    undeclared += ((removal.claim.host, removal.claim.order) for removal in spared if removal.revoked)
     orphans = Orphans(
-        removals=tuple(removals),
+        removals=tuple(spared),
         prunes=prunes,
         notes=(*remover.hosts.notes(), *notes),
-        unwanted=tuple(unwanted),
+        unwanted=tuple(undeclared),
         access_trials=tuple(left_memberships),
     )
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
@@ -142,10 +137,6 @@ def _covered_scopes(remover: Remover, stack: str, acted_on: Collection[str]) -> 
     return (scopes - excluded) | remover.ledger.with_claims_of_others(excluded)
 
 
-def _current_schedule(project: Project) -> Schedule:
-    return Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
-
-
 def _removals_in_scope(
     remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry], existing: ExistingResources
 ) -> tuple[list[Removal], list[Removal]]:
@@ -156,14 +147,18 @@ def _removals_in_scope(
         decided = decide(
             entries,
             in_scope.ends,
-            in_scope.wanted,
+            in_scope.planned,
             remover.rules.rule,
             with_data=project.request.with_data,
-            as_asked=existing.applied_to,
+            apply_options=existing.applied_to,
             is_probed=project.request.prune,
         )
     explained = [_explained(project, in_scope, removal) for removal in decided]
     return with_revocations(remover, in_scope, entries, explained, existing)
+
+
+def _undecided_note(task: str) -> str:
+    return f"The plan cannot tell which resources the task '{task}' manages, so a prune skips any that it may manage."
 
 
 def _untracked_modules_note(plan: Plan) -> Iterator[str]:
@@ -204,7 +199,8 @@ def _with_commands(remover: Remover, staying: Sequence[Removal], existing: Exist
 
 def _explained(project: Project, in_scope: ScopeClaims, removal: Removal) -> Removal:
     """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
-    if removal.disposition is Disposition.KEEP and removal.new_claim is None and removal.key.id in in_scope.wanted.used:
+    is_kept_without_claim = removal.disposition is Disposition.KEEP and removal.new_claim is None
+    if is_kept_without_claim and removal.key.id in in_scope.planned.used:
         removal = removal.with_advice(command=removal_command(project.request, [removal.entry]))
     ruling = in_scope.ruling(removal.entry, removal.claim)
     return removal.with_advice(evidence=str(ruling.reason) if ruling else "")
@@ -215,8 +211,8 @@ def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> It
     for entry in entries:
         if entry.attributes is None or in_scope.manages(entry):
             continue
-        judged = ((claim, in_scope.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
-        for claim, ruling in judged:
+        rulings = ((claim, in_scope.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
+        for claim, ruling in rulings:
             if ruling is not None and not ruling.has_ended:
                 yield Removal(
                     entry=entry,
@@ -225,6 +221,22 @@ def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> It
                     advice=Advice(evidence=str(ruling.reason)),
                 )
                 break
+
+
+def _split_off_undecided(in_scope: ScopeClaims, kept: Iterable[Removal]) -> tuple[list[Removal], set[str]]:
+    """Return `kept` without the resources that an undecided task may manage, and the names of those tasks.
+
+    The apply may well change such a resource, so the plan must not call it an orphan that is kept.
+    """
+    staying: list[Removal] = []
+    tasks: set[str] = set()
+    for removal in kept:
+        name = in_scope.owners.undecided_task(removal.entry, removal.claim)
+        if name is None:
+            staying.append(removal)
+        elif removal.entry.ownership is not Ownership.OBSERVED:
+            tasks.add(name)
+    return staying, tasks
 
 
 def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:

@@ -129,9 +129,7 @@ class Trace:
 
     def _add(self, host: str, evaluation: Evaluation) -> None:
         """Record `evaluation`, together with what the variables of `host` lack at this point."""
-        read_keys = (
-            ("vars_files", evaluation.task.play_id, name) for name in ("", host)
-        )  # for all hosts, and this one
+        read_keys = [("vars_files", evaluation.task.play_id, name) for name in ("", host)]  # "" is for all hosts
         evaluation = evaluation._replace(
             vars_files=frozenset(read for key in read_keys for read in self._controller_reads.get(key, ())),
             earlier_doubt=self.failures.get(host, ""),

@@ -1,4 +1,4 @@
-"""Find the tasks with a doubt: those that may want more than their steps show. A prune keeps what they may want.
+"""Find the tasks with a doubt: those that may declare more than their steps show. A prune keeps such resources.
 
 A task is free of doubt on a host only if it was evaluated there to the end, from complete configuration (see `doubts`).
 A doubt spreads through variables:
@@ -26,7 +26,7 @@ from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
 from pyplay.state.plan.model.steps import HostPlan, Plan, Step, TaskKeywords, Verdict
 from pyplay.state.removal.orphans.doubts import Doubts
 from pyplay.state.removal.orphans.evidence import Reason
-from pyplay.state.removal.orphans.loaded_tasks import INCLUDES, IncludeReader, LoadedTasks
+from pyplay.state.removal.orphans.loaded_tasks import INCLUDES, IncludedTask, IncludeReader, LoadedTasks
 from pyplay.state.removal.orphans.trace import entered_by
 
 if TYPE_CHECKING:
@@ -46,11 +46,11 @@ _NOT_TARGETED = "the play does not target the host now, but may later, because {
 
 
 class TaskWithDoubt(NamedTuple):
-    """A task that may want more than the plan shows.
+    """A task that may declare more than the plan shows.
 
     Attributes:
         step: One of its steps, or one that `_step_from_text` has made.
-        doubt: Why it may want more.
+        doubt: Why it may declare more.
         is_unread: Whether it is an include whose tasks cannot be determined without running it.
         may_choose_other_file: Whether it is an include that has run, but might have chosen another file or role, as
             `include_tasks: "{{ flavour }}.yml"` might. It `is_unread`, because that other file is unknown.
@@ -158,7 +158,7 @@ class UncertainTasks:
             self._pass_on((task for task in self._loaded.tasks if task.play_id == play.id), doubt)
 
     def _doubt_groups_elsewhere(self) -> None:
-        """Doubt the groups if a task could have changed them on a host that `--limit` leaves out.
+        """Doubt the groups if a task could have changed them on a host that `--limit` excludes.
 
         Only `add_host` can bring another host into a play. `group_by` moves the host that runs it, and an include that
         cannot be read is no evidence of either.
@@ -166,7 +166,8 @@ class UncertainTasks:
         doubts = self._doubts
         for task in self._loaded.tasks:
             is_unentered = task.kind in INCLUDES and task not in self._evaluated
-            for inner, is_unread in self._includes.with_included(task) if is_unentered else [(task, False)]:
+            included = self._includes.with_included(task) if is_unentered else [IncludedTask(task)]
+            for inner, is_unread in included:
                 traits = traits_of(inner.resolved_action)
                 if traits.name == "add_host":
                     doubts.groups = doubts.groups or self._limit
@@ -259,7 +260,7 @@ class UncertainTasks:
         if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
             return self._limit  # another host than usual may have run it
         recorded = self._recorded_reads(evaluation)
-        # `deciding` has the reads that may leave a resource out, and `options` those that may go into its name.
+        # `deciding` has the reads that may omit a resource, and `options` those that may go into its name.
         return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
 
     def _recorded_reads(self, evaluation: Evaluation) -> Iterator[Read]:

@@ -1,6 +1,6 @@
 """Find the resources that are removed together with a replaced one.
 
-Replacing the directory `/srv/app` also takes `/srv/app/config`, and the lines that other tasks keep in that file. A
+Replacing the directory `/srv/app` also removes `/srv/app/config`, and the lines that other tasks keep in that file. A
 plan must list them, and must know that later tasks will find them gone.
 """
 

@@ -1,6 +1,6 @@
 """Choose what is removed when a resource is recreated under the same name, as with `--replace`.
 
-Removing a directory takes the files in it, too. So that is allowed only if later steps create all of them again.
+Removing a directory removes the files in it, too. So that is allowed only if later steps create all of them again.
 Otherwise the step is just applied again, with a note that says why.
 """
 
@@ -80,20 +80,20 @@ class ForcedReplacements:
         existing = [
             entry for entry in entries if entry.attributes is not None and entry.key not in self._chosen_removals
         ]
-        going = removed_with(roots, existing)
+        removed = removed_with(roots, existing)
         removals = [
             own_disposition(entry, entry.claims, self._inputs.rules, with_data=False)
             for entry in existing
-            if entry.key.id in going and not _is_unchanged_part(entry)
+            if entry.key.id in removed and not _is_unchanged_part(entry)
         ]
         ending = {orphan.key: orphan.claims for orphan in self._inputs.orphans.get(scope, ())}
         for removal in removals:
-            if obstacle := self._obstacle(number, removal, going, ending.get(removal.key, ())):
+            if obstacle := self._obstacle(number, removal, removed, ending.get(removal.key, ())):
                 return downgrade_to_reapply(requested, obstacle)
         # A resource that stays may need one that goes, as a file needs its owner. Needed paths do not count.
-        non_paths = {name for name in going if not kind_of(name.kind).is_container}
+        non_paths = {name for name in removed if not kind_of(name.kind).is_container}
         for entry in existing:
-            if entry.key.id not in going and not non_paths.isdisjoint(entry.needs):
+            if entry.key.id not in removed and not non_paths.isdisjoint(entry.needs):
                 return downgrade_to_reapply(requested, f"{describe(entry)} needs it")
         ordered = tuple(in_order(removals))
         return replace(requested, resources=frozenset(roots), change=Change.REPLACE, removals=ordered)
@@ -118,10 +118,10 @@ class ForcedReplacements:
                 first_steps.setdefault(key_of(self._host, step, resource), number)
         return first_steps
 
-    def _obstacle(self, number: int, removal: Removal, going: Collection[ResourceId], ending: Sequence[Claim]) -> str:
+    def _obstacle(self, number: int, removal: Removal, removed: Collection[ResourceId], ending: Sequence[Claim]) -> str:
         """Return why a forced replacement must not remove this resource, or "".
 
-        `going` has all that the replacement removes, and `ending` the resource's claims that end anyway.
+        `removed` has all that the replacement removes, and `ending` the resource's claims that end anyway.
         """
         name = describe(removal.entry)
         key = removal.key
@@ -133,7 +133,9 @@ class ForcedReplacements:
         staying = (claim for claim in other_claims(removal.entry, ending) if not claim.implied)
         if any(self._last_steps.get(claim.claimant, -1) < number for claim in staying):
             return f"another task also manages {name}, and would not run afterwards to recreate it"
-        comes_along = removal.is_implied and any(source in going for claim in removal.claims for source in claim.along)
+        comes_along = removal.is_implied and any(
+            source in removed for claim in removal.claims for source in claim.along
+        )
         is_recreated = comes_along or self._first_steps.get(key, -1) >= number
         return "" if is_recreated else f"no later task recreates {name}"
 

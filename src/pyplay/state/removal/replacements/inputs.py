@@ -23,8 +23,8 @@ class ReplacementInputs:
         entries: Returns the ledger's entries for a scope.
         orphans: By scope, the removals of the resources that no task manages any more.
         rules: Returns the undo rule of a resource.
-        asks: Returns whether the task at an address has an `id` or lifecycle rules. Only tasks that have one replace
-            their old resource when they name a new one.
+        may_replace: Returns whether the task at an address has an `id` or lifecycle rules. Only such a task replaces
+            its old resource when it names a new one.
         is_named: Returns whether an address ends with an id or a unique name, so that editing the playbook cannot
             make it refer to a different task.
         loops: Returns whether the task at an address has a loop.
@@ -34,6 +34,6 @@ class ReplacementInputs:
     entries: Callable[[str], Mapping[Key, LedgerEntry]]
     orphans: Mapping[str, Sequence[Removal]]
     rules: Rules
-    asks: Callable[[str], bool]
+    may_replace: Callable[[str], bool]
     is_named: Callable[[str], bool]
     loops: Callable[[str], bool]

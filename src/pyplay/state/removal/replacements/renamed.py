@@ -50,7 +50,7 @@ class RenamedResources:
         step = self._steps[number]
         create_first = bool(step.lifecycle.get(CREATE_FIRST))
         # Only a task with an `id` or lifecycle rules replaces anything.
-        if not (create_first or self._inputs.asks(step.address)):
+        if not (create_first or self._inputs.may_replace(step.address)):
             return None
         new, old = self._new_and_old(number, scope)
         # There must be an old resource and, unless the task has `create_before_destroy`, a new one that is created.
@@ -70,10 +70,12 @@ class RenamedResources:
         removed = [orphan for orphan in leaving.values() if orphan.changes and may_destroy]
         forgotten = [_forget(orphan) for orphan in leaving.values() if not (orphan.changes and may_destroy)]
         removable = (orphan.entry for orphan in orphans.values() if orphan.disposition is Disposition.REMOVE)
-        going = removed_with([orphan.key.id for orphan in removed], removable, with_implied=True)
-        removals = [orphan for name, orphan in orphans.items() if name in going] + forgotten
+        all_removed = removed_with([orphan.key.id for orphan in removed], removable, with_implied=True)
+        removals = [orphan for name, orphan in orphans.items() if name in all_removed] + forgotten
 
-        dependents = [orphan for name, orphan in orphans.items() if name not in going and _needs_one_of(orphan, going)]
+        dependents = [
+            orphan for name, orphan in orphans.items() if name not in all_removed and _needs_one_of(orphan, all_removed)
+        ]
         for dependent in dependents:
             if dependent.claim.claimant not in self._step_counts:  # it has no step here that could replace it, too
                 note = f"nothing is replaced: the orphan {describe(dependent.entry)} needs the old resource"
@@ -120,19 +122,19 @@ class RenamedResources:
     def _new_and_old(self, number: int, scope: str) -> tuple[list[Resource], list[LedgerEntry]]:
         """Return the resources that a step manages now, and those that it managed before.
 
-        If the step has several resources of one kind, they are left out. In a list of packages, for example, no new
+        If the step has several resources of one kind, they are omitted. In a list of packages, for example, no new
         package replaces a particular old one.
         """
         step = self._steps[number]
-        wanted = {resource.id: resource for resource in step.managed if resource.after is not None}
+        declared = {resource.id: resource for resource in step.managed if resource.after is not None}
         named = {resource.id for resource in step.resources}
         claimed = self._entries_by_task(scope).get(self._tasks[number], ())
         old = [entry for entry in claimed if entry.key.id not in named]
         if not old:
             return [], []
         # What lies inside one of the step's directories neither replaces anything nor is replaced.
-        outer = outermost([*wanted, *(entry.key.id for entry in old)], wanted)
-        top_level = [resource for name, resource in wanted.items() if name in outer]
+        outer = outermost([*declared, *(entry.key.id for entry in old)], declared)
+        top_level = [resource for name, resource in declared.items() if name in outer]
         count_by_kind = Counter(resource.id.kind for resource in top_level)
         new = [resource for resource in top_level if count_by_kind[resource.id.kind] == 1]
         return new, [entry for entry in old if count_by_kind[entry.key.kind] == 1 and entry.key.id in outer]

@@ -1,9 +1,9 @@
 """Decide which old resources must be removed for the replacements in a plan.
 
-A resource is replaced, instead of updated, for one of three reasons: a lifecycle rule asks for it, its identity has
+A resource is replaced, instead of updated, for one of three reasons: a lifecycle rule requires it, its identity has
 changed, or its last change failed. A plan without replacements does not import this module.
 
-Workers only note that a step asks for a replacement. What may go depends on all steps of the host, so the controller
+Workers only note that a step requests a replacement. What may go depends on all steps of the host, so the controller
 decides that afterwards, with the rules in `forced` and `renamed`. The removals are then tried in check mode, and
 `apply_probe_results` withdraws a replacement whose old resource has to stay.
 
@@ -62,7 +62,7 @@ class _TaskIndex:
         self._tasks = {task.address: task for task in project.loader.tasks.values() if not task.implicit}
         self._needs: dict[int, Mapping[Task, Sequence[Task]]] = {}
 
-    def asks(self, address: str) -> bool:
+    def may_replace(self, address: str) -> bool:
         """Whether the task at `address` has an `id` or lifecycle rules, without which nothing is replaced."""
         return address in self._tasks and asks_for_replacement(self._tasks[address])
 
@@ -125,7 +125,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
         entries=lambda scope: {} if scope in basis.void else entries(scope),  # void: maybe another machine's
         orphans=by_scope(orphans),
         rules=remover.rules.rule,
-        asks=tasks.asks,
+        may_replace=tasks.may_replace,
         is_named=tasks.is_named,
         loops=tasks.loops,
     )
@@ -237,7 +237,7 @@ def choose_replacements(
         chosen = step.replacement
         if step.verdict in (Verdict.NONE, Verdict.CHANGE) and step.managed:
             scope = key_of(host, step, step.managed[0]).scope
-            if chosen is not None:  # the step has asked for a forced replacement
+            if chosen is not None:  # the step has requested a forced replacement
                 chosen = forced.replacement(number, scope, chosen)
             if chosen is None or not chosen.removes_first:
                 chosen = _combine(chosen, renamed.replacement(number, scope))
@@ -268,8 +268,8 @@ def spread(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) 
     With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed
     last, too. Raises ReplacementError if one of them cannot be.
 
-    Say that a server has the rule, and both it and its network are replaced. The old server lives until the end of the
-    apply, so the old network must, too.
+    For example, a server has the rule, and both it and its network are replaced. The old server lives until the end of
+    the apply, so the old network must, too.
 
     Given a task's address, `needed_tasks` returns the addresses of the tasks that it names or whose results it reads.
     """

@@ -1,6 +1,8 @@
 """The controller's side of a rollback. The state that the ledger has from before the bad release is the goal.
 
-`shares` divides the hosts by the revision that returns them. `reverts` plans that revision: `planned` judges whether
-its tasks reach each goal, `newer_runs` restores the others from the record, and `slots` says when. `returning` tells
-the reviewer what comes back, and `remainder` compares the hosts with their goals.
+1. `shares` groups the hosts by the revision that they return to.
+2. `reverts` plans that revision. `revision_plan` tells whether its tasks reach the goal of each resource.
+3. `newer_runs` restores the other resources from the ledger's record, and `slots` decides when.
+4. `access_warnings` names the accounts and secrets that will be restored.
+5. Afterwards, `remainder` and `lasting_options` compare the hosts with their goals.
 """

@@ -28,19 +28,21 @@ def access_warnings(goals: Iterable[Goal]) -> Iterator[str]:
 
 
 def _restored_access(goal: Goal) -> str:
+    """Return the words for the access that `goal` restores, or "" if it restores none."""
     last = goal.records[-1].entry
     if goal.state is None:
         return ""
+    # Third-party modules have kinds such as `mysql_user` and `postgresql_role`.
     is_login = goal.key.kind in _ACCOUNTS or goal.key.kind.endswith(("_user", "_role", "_grant"))
     if is_login and last.attributes is None:
         return describe(last)
     if goal.key.kind == "user" and goal.altered & {"password", "password_lock", "groups", "expires", "shell"}:
         return f"the earlier {join_names(sorted(goal.altered))} of {describe(last)}"
-    if goal.key.kind != "cron" and controls_access(goal.key.id) and "/cron" not in goal.key.id.file:
+    is_cron = goal.key.kind == "cron" or "/cron" in goal.key.id.file
+    if controls_access(goal.key.id) and not is_cron:
         return describe(last) if last.attributes is None else f"the earlier {describe(last)}"
-    has_secret = any(
-        SECRET_TEXT in entry.secret for each in goal.records for entry in (each.entry, each.previous) if entry
-    )
+    entries = (entry for record in goal.records for entry in (record.entry, record.previous) if entry)
+    has_secret = any(SECRET_TEXT in entry.secret for entry in entries)
     if (has_secret and "content" in goal.altered) or (is_login and not goal.is_visible):
         return f"any earlier secret in {describe(last)}"
     return ""

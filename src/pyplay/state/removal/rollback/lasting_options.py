@@ -14,7 +14,7 @@ from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import may_use
 from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.state.calls.examine import Terms, examine
-from pyplay.state.removal.common.retention import task_of
+from pyplay.state.removal.common.retention import stable_task_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -73,15 +73,16 @@ def lasting_options(remover: Remover, goals: Iterable[Goal]) -> dict[Key, str]:
 
 
 def _trials(remover: Remover, goal: Goal, entry: LedgerEntry | None) -> Iterator[_Trial]:
+    """Yield a trial for each option of the release whose value no task of the revision has."""
     declaration = remover.rules.declaration(goal.claim)
     claims = [claim for claim in (entry.claims if entry else ()) if claim.module == goal.claim.module]
     if declaration is None or declaration.by_id or not (claims and claims[-1].present):
         return
     # Several tasks may manage the resource. What any of them declares belongs to the revision.
-    calls = {task_of(claim): (claim, remover.ledger.arguments(claim.arguments) or {}) for claim in claims}
-    released = {record.entry.claims[0].arguments: task_of(record.entry.claims[0]) for record in goal.records}
+    calls = {stable_task_of(claim): (claim, remover.ledger.arguments(claim.arguments) or {}) for claim in claims}
+    released = {record.entry.claims[0].arguments: stable_task_of(record.entry.claims[0]) for record in goal.records}
     for digest, task in released.items():
-        claim, arguments = calls.get(task) or calls[task_of(claims[-1])]
+        claim, arguments = calls.get(task) or calls[stable_task_of(claims[-1])]
         for option, value in declaration.settings_in(remover.ledger.arguments(digest) or {}).items():
             if arguments and all(value != declared.get(option) for _, declared in calls.values()):
                 yield _Trial(goal.key, claim, option, {**arguments, option: value})

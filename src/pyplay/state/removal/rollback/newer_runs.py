@@ -1,4 +1,4 @@
-"""Restore resources from the record: the runs that a rollback takes back are undone as if they were one."""
+"""Restore resources from the record: the runs that a rollback reverts are treated as a single run to undo."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ class NewerRuns(RunUndo):
 
     def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         if removal is None and (entry.run == self._run or all(claim.run in self.names for claim in entry.claims)):
-            return False  # the revision's own task sets it back, and has done without the added resources
+            return False  # the revision's own task restores it, and does not need the added resources
         return super()._stays(entry, removal)
 
     def _releases(self, scope: str, entries: Mapping[Key, LedgerEntry]) -> list[Removal]:

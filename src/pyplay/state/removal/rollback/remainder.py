@@ -11,7 +11,7 @@ from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.report.shown import join_names
 from pyplay.state.removal.common.dispositions import describe
-from pyplay.state.removal.common.retention import task_of
+from pyplay.state.removal.common.retention import stable_task_of
 from pyplay.state.removal.execute.reading import read_states
 
 if TYPE_CHECKING:
@@ -23,12 +23,12 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.removals import Removal
     from pyplay.state.recording.controller.net_changes import Goal
     from pyplay.state.removal.execute.remover import Remover
-    from pyplay.state.removal.rollback.planned import Planned
+    from pyplay.state.removal.rollback.revision_plan import RevisionPlan
 
 _MAX_LISTED = 20
 
 
-class Left(NamedTuple):
+class Leftover(NamedTuple):
     """Something that the task of `claim` leaves after a rollback. A by-product does not fail the rollback."""
 
     claim: Claim
@@ -37,7 +37,7 @@ class Left(NamedTuple):
     is_by_product: bool = False
 
 
-def remaining_lines(left: Iterable[Left]) -> list[str]:
+def remaining_lines(left: Iterable[Leftover]) -> list[str]:
     """Return a line for each item of `left`, with all hosts that have it."""
     hosts: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
     for claim, name, reason, is_by_product in left:
@@ -47,17 +47,17 @@ def remaining_lines(left: Iterable[Left]) -> list[str]:
     return [f"{heading} on {join_names(sorted(own))}: {text}." for (heading, text), own in hosts.items()]
 
 
-def left_of(goal: Goal, reason: str) -> Left:
+def leftover_of(goal: Goal, reason: str) -> Leftover:
     """Return the item for the resource of `goal`. A by-product came with another resource, as a user's home does."""
     is_by_product = goal.state is None and goal.claim.implied and bool(goal.claim.along) and not goal.claim.is_of_member
-    return Left(goal.claim, _name_of(goal), reason, is_by_product)
+    return Leftover(goal.claim, _name_of(goal), reason, is_by_product)
 
 
 def _name_of(goal: Goal) -> str:
     return describe(goal.records[-1].entry)
 
 
-def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Planned) -> Iterator[Left]:
+def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: RevisionPlan) -> Iterator[Leftover]:
     """Yield the trees in which the runs have changed or deleted files of which the ledger has no record.
 
     An `emptied` directory does not count if the revision empties it, too.
@@ -69,41 +69,43 @@ def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Planned)
         changed = {each for record in goal.records for each in record.entry.claims[0].watched}
         repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
         options = {option for use in repeated for option, value in (use.step.arguments or {}).items() if value}
-        is_set_again = changed & {"owner", "group", "mode"} <= options if options else False
-        if goal.has_lost_contents or (any("recursive" in each for each in goal.undo_data) and not is_set_again):
-            yield Left(goal.claim, f"the contents of {_name_of(goal)}", "their earlier state was not recorded")
+        is_set_again = bool(options) and options.issuperset(changed & {"owner", "group", "mode"})
+        was_recursive = any("recursive" in each for each in goal.undo_data)
+        if goal.has_lost_contents or (was_recursive and not is_set_again):
+            yield Leftover(goal.claim, f"the contents of {_name_of(goal)}", "their earlier state was not recorded")
 
 
-def lost_data(goals: Iterable[Goal], remover: Remover) -> Iterator[Left]:
-    """Yield the resources with data, such as databases, that the runs have removed. Those return empty."""
+def lost_data(goals: Iterable[Goal], remover: Remover) -> Iterator[Leftover]:
+    """Yield the resources with data, such as databases, that the runs have removed. They are recreated empty."""
     for goal in goals:
         if goal.state is None or goal.key.kind == "path" or not remover.rules.declaration(goal.claim):
             continue
         removed = (each.entry for each in goal.records if each.entry.attributes is None)
         if any(remover.rules.rule(entry, goal.claim).data for entry in removed):
-            yield Left(goal.claim, f"the data of {_name_of(goal)}", "the release deleted it")
+            yield Leftover(goal.claim, f"the data of {_name_of(goal)}", "the release deleted it")
 
 
-def missing_handlers(removals: Iterable[Removal]) -> Iterator[Left]:
+def missing_handlers(removals: Iterable[Removal]) -> Iterator[Leftover]:
     """Yield each handler that has loaded a reverted resource, and that the revision lacks."""
-    for removal in removals:
-        for name in removal.notifications.unnotified if removal.changes else ():
-            yield Left(removal.claim, f"what the handler '{name}' loaded", "the revision lacks that handler")
+    for removal in (each for each in removals if each.changes):
+        for name in removal.notifications.unnotified:
+            yield Leftover(removal.claim, f"what the handler '{name}' loaded", "the revision lacks that handler")
 
 
-def unmet_settings(remover: Remover, settings: Sequence[Removal]) -> Iterator[Left]:
+def unmet_settings(remover: Remover, settings: Sequence[Removal]) -> Iterator[Leftover]:
     """Read the files of `settings` after the rollback, and yield those that are not in their former state."""
     states = read_states(remover, {each.key: each.claim for each in settings})
     for each in settings:
         state, former = states.get(each.key), each.former
-        if each.key not in states or (former.items() - (state or {}).items() if former else state):
+        differs = former.items() - (state or {}).items() if former else state  # without `former`, it must be gone
+        if each.key not in states or differs:
             name = f"what the task '{each.claim.shown_name}' changed in {each.entry.label}"
-            yield Left(each.claim, name, "the revision's task did not restore that file")
+            yield Leftover(each.claim, name, "the revision's task did not restore that file")
 
 
 def created_files(
     remover: Remover, records: Sequence[ChangeRecord], rollbacks: Collection[str], known: Collection[Key]
-) -> Iterator[Left]:
+) -> Iterator[Leftover]:
     """Read the files that commands and third-party modules have created, and yield those that remain.
 
     `records` are those of the release, and of the runs `rollbacks`. The files in `known` are named elsewhere.
@@ -122,18 +124,18 @@ def created_files(
 
     own = [record for record in records if record.observation and record.entry.run in rollbacks]
     rewritten = {record.entry.key for record in own}
-    creating_tasks = {task_of(record.entry.claims[0]) for record in own if record.before is None}
+    creating_tasks = {stable_task_of(record.entry.claims[0]) for record in own if record.before is None}
     groups: defaultdict[tuple[str, str, bool], list[Key]] = defaultdict(list)
     for key in sorted(remaining):
         if key._replace(identity=posixpath.dirname(key.identity)) not in remaining:  # a directory stands for its files
-            is_by_product = key in rewritten or task_of(claims[key]) in creating_tasks
+            is_by_product = key in rewritten or stable_task_of(claims[key]) in creating_tasks
             groups[key.scope, claims[key].shown_name, is_by_product].append(key)
     for (_, task, is_by_product), keys in groups.items():
         names = join_names([created[key].label for key in keys], _MAX_LISTED)
-        yield Left(claims[keys[0]], names, f"no rollback deletes what the task '{task}' created", is_by_product)
+        yield Leftover(claims[keys[0]], names, f"no rollback deletes what the task '{task}' created", is_by_product)
 
 
-def backups(goals: Iterable[Goal], ledger: Ledger) -> Iterator[Left]:
+def backups(goals: Iterable[Goal], ledger: Ledger) -> Iterator[Leftover]:
     """Yield the copies that tasks with `backup: true` have made of the files of `goals`."""
     for goal in goals:
         entry = goal.records[-1].entry
@@ -141,11 +143,11 @@ def backups(goals: Iterable[Goal], ledger: Ledger) -> Iterator[Left]:
         has_old_text = kind_of(goal.key.kind).is_part or "content" in goal.altered
         if has_old_text and goal.key.id.file.startswith("/") and read_boolean(arguments.get("backup")):
             name = describe(entry) if entry.is_hidden else goal.key.id.file
-            yield Left(goal.claim, f"the backups of {name}", "its task has `backup: true`", is_by_product=True)
+            yield Leftover(goal.claim, f"the backups of {name}", "its task has `backup: true`", is_by_product=True)
 
 
 def unmet_goals(
-    remover: Remover, goals: Sequence[Goal], planned: Planned, restored: Collection[Key], run: str
+    remover: Remover, goals: Sequence[Goal], planned: RevisionPlan, restored: Collection[Key], run: str
 ) -> Iterator[tuple[Goal, str]]:
     """Read the hosts after the rollback `run`, and yield those of `goals` that they do not meet, each with a reason.
 
@@ -174,34 +176,35 @@ def _difference(goal: Goal, states: Mapping[Key, Attributes | None]) -> str:
     """Return how the resource differs from its unmet `goal`."""
     if goal.key not in states:
         return "it could not be read" if goal.is_visible else "no task of the revision restored it"
-    actual, wanted = states[goal.key], goal.state
-    if actual is None or wanted is None:
+    actual, recorded = states[goal.key], goal.state
+    if actual is None or recorded is None:
         return "it is missing" if actual is None else "it still exists"
-    names = sorted(name for name in goal.altered if actual.get(name, wanted[name]) != wanted[name])
+    names = sorted(name for name in goal.altered if actual.get(name, recorded[name]) != recorded[name])
     return f"it differs from the recorded state in {join_names(names)}"
 
 
 def _declared_targets(
-    keys: Iterable[Key], entries: Mapping[Key, LedgerEntry], planned: Planned
+    keys: Iterable[Key], entries: Mapping[Key, LedgerEntry], planned: RevisionPlan
 ) -> Iterator[tuple[Key, Key]]:
     """Yield each link among `keys` with its target, if the revision makes that."""
     for key in keys:
         link_target = entries[key].link_target if key in entries else None
-        if (
-            link_target
-            and (uses := planned.uses.get(target := Key(key.scope, *link_target)))
-            and uses[-1].resource.after
-        ):
+        if not link_target:
+            continue
+        target = Key(key.scope, *link_target)
+        uses = planned.uses.get(target)
+        if uses and uses[-1].resource.after:
             yield key, target
 
 
 def _reading_claim(goal: Goal, entries: Mapping[Key, LedgerEntry]) -> Claim:
+    """Return the claim over whose route the resource of `goal` is read."""
     claims = entries[goal.key].claims if goal.key in entries else ()
     return claims[-1] if claims else goal.claim
 
 
-def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: Planned, run: str) -> bool:
-    """Whether a resource whose state cannot be read has got the arguments again that it had before."""
+def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: RevisionPlan, run: str) -> bool:
+    """Whether a resource whose state cannot be read was applied again with its earlier arguments."""
     earlier, entry = goal.earlier_claim, entries.get(goal.key)
     last, is_archive = goal.records[-1], kind_of(goal.key.kind).saves_nothing
     if is_archive and all(record.is_removal for record in goal.records):

@@ -29,7 +29,7 @@ from pyplay.state.recording.controller.hosts import resolve_intents
 from pyplay.state.recording.controller.net_changes import NetChanges
 from pyplay.state.recording.worker.holding import Holding, Revert, Roles, file_of
 from pyplay.state.recording.worker.protection import RULE, check_removals
-from pyplay.state.removal.common.batches import Schedule, playbook_rollouts
+from pyplay.state.removal.common.batches import Schedule, current_schedule
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.actions import with_actions
 from pyplay.state.removal.execute.outcomes import without_claims
@@ -41,14 +41,14 @@ from pyplay.state.removal.remaining_files import notes_on, remaining_files
 from pyplay.state.removal.rollback import remainder
 from pyplay.state.removal.rollback.access_warnings import access_warnings, by_hosts
 from pyplay.state.removal.rollback.newer_runs import NewerRuns
-from pyplay.state.removal.rollback.planned import Planned, RevisionActions
+from pyplay.state.removal.rollback.revision_plan import RevisionActions, RevisionPlan
 from pyplay.state.removal.rollback.slots import Slot, slots_of
 from pyplay.state.removal.undo.run_undo import has_reported_change
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
 
-    from pyplay.ledger.model import ChangeRecord
+    from pyplay.ledger.model import ChangeRecord, Claim
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -57,12 +57,14 @@ if TYPE_CHECKING:
     from pyplay.state.recording.controller.releases import Subject
     from pyplay.state.removal.rollback.shares import Share
 
-_MOST_HELD = 20
+_MAX_HELD = 20
 """The most held resources that a preview names for one host."""
 
 
 class Reverts:
-    """What one `share` of the rollback of `subject` does. It does not contact the `omitted` hosts.
+    """Plans and verifies one `share` of the rollback of `subject`. It does not contact the `omitted` hosts.
+
+    The caller uses `prepare` before each plan, `added_to` after it, and `verify` after the apply.
 
     Attributes:
         holding: What the revision's tasks may change, once `prepare` has been called.
@@ -74,7 +76,10 @@ class Reverts:
     def __init__(
         self, ledger: Ledger, subject: Subject, share: Share, omitted: Collection[str], *, with_data: bool
     ) -> None:
-        self._ledger, self.subject, self.share, self._with_data = ledger, subject, share, with_data
+        self._ledger = ledger
+        self.subject = subject
+        self.share = share
+        self._with_data = with_data
         self._roles = Roles(
             affected=share.affected.difference(omitted),
             reached=frozenset(subject.hosts if subject.taken_runs else ()),
@@ -98,7 +103,7 @@ class Reverts:
         changes = self._changes = self.subject.changes(self._roles.affected)
         self._goals = {key: goal for key, goal in changes.goals.items() if goal.is_change}
         self._transient = changes.transient | self.subject.changes_of(self.share.target).transient
-        self._fresh = self.share.without_target | self.subject.unrecorded_hosts | self._rebuilt_hosts()
+        self._hosts_without_past = self.share.without_target | self.subject.unrecorded_hosts | self._rebuilt_hosts()
         self._newer = NewerRuns(self._ledger, self.subject.taken, _undoable(changes))
         changed = [each for each in changes.records if each.change is not Change.NONE or each.is_removal]
         claims = (each.entry.claims[0] for each in changed)
@@ -115,7 +120,7 @@ class Reverts:
             transient=self._transient,
             rewritten={file_of(key) for key, goal in self._goals.items() if _is_rewritten(goal)},
             tasks={(claim.host, stable_address(claim.address), claim.item) for claim in claims},
-            free={*self._fresh, *self.share.free},
+            free={*self._hosts_without_past, *self.share.free},
             removed=self._removed_since(),
             frozen=changes.superseded,
             reverts=_by_host((goal, Address(goal.claim.address).nearest(plays)) for goal in added),
@@ -143,47 +148,53 @@ class Reverts:
             message = f"{join_names(moved)} is not the machine that the last apply has changed"
             hint = "omit that host with --limit; to return it, check the revision out, correct the inventory, and apply"
             raise AuthorError.of("machine-replaced", message, help=hint)
-        plan = self._without_silent_hosts(plan)
-        planned = self._planned = Planned(plan, self._transient)
+        plan = self._without_unreachable_hosts(plan)
+        planned = self._planned = RevisionPlan(plan, self._transient)
         ran = self.subject.changes_of(self.share.target).actions
         actions = RevisionActions(plan, project, ran, self._ledger.codec)
         self._newer.disregard_actions(actions.repeats)
         remover = Remover(project, console, self._ledger)
-        schedule = Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
+        schedule = current_schedule(project)
         probed = partial(self._probed, remover, plan, schedule)
         is_first = self._chosen is None
         removals = self._choose(probed) if self._chosen is None else probed(self._chosen)
-        removals = with_actions(
-            with_handlers(project, {name: host.plays for name, host in plan.hosts.items()}, removals)
-        )
+        plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
+        removals = with_actions(with_handlers(project, plays_by_host, removals))
         self.slots = slots_of(removals, self._goals, self._changes.entries, planned, schedule)
         removals = [replace(each, rolling_play=self.slots.get(each.key, Slot(0, 0)).play) for each in removals]
         self._hold_for(removals)
         reverted = {key: slot.task for key, slot in self.slots.items()}
-        self.needs_new_plan = is_first and (reverted != dict.fromkeys(self._assumed, "") or self._freezes_a_task())
+        is_as_assumed = reverted == dict.fromkeys(self._assumed, "")  # the same resources, and none at a task
+        self.needs_new_plan = is_first and (not is_as_assumed or self._freezes_planned_resource())
         if not self.needs_new_plan:
-            self.holding = replace(self.holding, reverts={}, as_wanted=planned.as_wanted, held=set(planned.held))
-        return self._completed(plan, remover, removals, actions)
+            self.holding = replace(
+                self.holding, reverts={}, as_wanted=planned.unchanged_resources, held=set(planned.held)
+            )
+        return self._with_removals(plan, remover, removals, actions)
 
-    def _without_silent_hosts(self, plan: Plan) -> Plan:
+    def _without_unreachable_hosts(self, plan: Plan) -> Plan:
         """Return `plan` without the idle hosts that are unreachable. They are not contacted again."""
-        silent = {
+        unreachable = {
             name
             for name, host in plan.hosts.items()
             if name not in self._roles.affected and any((step.answer or {}).get("unreachable") for step in host.steps)
         }
-        self._roles = replace(self._roles, omitted=self._roles.omitted | silent)
-        hosts = {name: host for name, host in plan.hosts.items() if name not in silent}
+        self._roles = replace(self._roles, omitted=self._roles.omitted | unreachable)
+        hosts = {name: host for name, host in plan.hosts.items() if name not in unreachable}
         return replace(
-            plan, hosts={name: replace(host, steps=tuple(map(_unsure, host.steps))) for name, host in hosts.items()}
+            plan,
+            hosts={
+                name: replace(host, steps=tuple(map(_without_service_state, host.steps)))
+                for name, host in hosts.items()
+            },
         )
 
     def _choose(self, probed: partial[list[Removal]]) -> list[Removal]:
-        """Decide which resources are reverted, and return their removals. What cannot be is left to its tasks."""
+        """Decide which resources are reverted, and return their removals. The tasks handle those that cannot be."""
         planned, goals = self._planned, self._goals
         for key, goal in list(goals.items()):
             is_managed = bool(planned.uses_of(goal))
-            if is_managed and (goal.claim.host in self._fresh or key in self._newer.overwritten):
+            if is_managed and (goal.claim.host in self._hosts_without_past or key in self._newer.overwritten):
                 del goals[key]  # the record has no state that the host has run with
         due = {key for key, goal in goals.items() if goal.claim.host in planned.hosts and not planned.reaches(goal)}
         due -= self._changes.superseded
@@ -198,13 +209,15 @@ class Reverts:
         return removals
 
     def _with_whole_files(self, keys: set[Key]) -> set[Key]:
-        """Return `keys` with all changes to their files. A mode may return only together with the former content."""
+        """Return `keys` with all changes to their files. A mode is restored only together with the former content."""
         files = {file_of(key) for key in keys if key.kind == "path" or kind_of(key.kind).is_part} & self._goals.keys()
         in_files = (key for key in self._goals if key in files or (kind_of(key.kind).is_part and file_of(key) in files))
         return keys.union(key for key in in_files if key not in self._transient)
 
     def _probed(self, remover: Remover, plan: Plan, schedule: Schedule, chosen: Collection[Key]) -> list[Removal]:
-        newer, removals = self._newer, list[Removal]()
+        """Return the probed removals that revert the `chosen` resources."""
+        removals: list[Removal] = []
+        newer = self._newer
         newer.chosen = chosen
         for scope in sorted({key.scope for key in chosen}):
             entries = newer.as_one_run(self._ledger.entries(scope))
@@ -216,7 +229,7 @@ class Reverts:
         spared = remover.shared.keep_aliased(removals, plan, plan.ledger and plan.ledger.machines)
         spared = remover.shared.keep_replicated(spared, lambda: schedule, plan)
         probed = probe(remover, spared, diff=remover.project.options.diff)
-        return newer.completed(probed, partial(read_states, remover))
+        return newer.after_probe(probed, partial(read_states, remover))
 
     def _hold_for(self, removals: Sequence[Removal]) -> None:
         """Keep the tasks from changing what `removals` restore, and have the next plan expect those."""
@@ -229,40 +242,45 @@ class Reverts:
             reverts=_by_host((self._goals[key], slot.task or slot.play) for key, slot in self.slots.items()),
         )
 
-    def _freezes_a_task(self) -> bool:
+    def _freezes_planned_resource(self) -> bool:
+        """Whether a task of the plan manages a resource that it may no longer change."""
         frozen = set(self.holding.frozen).difference(self._changes.superseded)
         return any(key in frozen or file_of(key) in frozen for key in self._planned.uses)
 
-    def _completed(self, plan: Plan, remover: Remover, removals: Sequence[Removal], actions: RevisionActions) -> Plan:
+    def _with_removals(
+        self, plan: Plan, remover: Remover, removals: Sequence[Removal], actions: RevisionActions
+    ) -> Plan:
         """Return `plan` with `removals` in the place of its orphans, and note what will remain."""
         planned, affected = self._planned, self._roles.affected & self._planned.hosts.keys()
         new = [each for each in self._changes.actions if each.claims[0].host in affected and not actions.has(each)]
         dropped = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
         dropped = list({each.claim.claimant: each for each in dropped if has_reported_change(each)}.values())
-        # A described module's action, such as ufw's log level, is a setting. Its files show whether it was set back.
+        # A described module's action, such as ufw's log level, is a setting. Its files show whether it was restored.
         repeated = (each for each in dropped if remover.rules.declaration(each.claim) and actions.has_task(each.claim))
         settings = {each.claim.claimant: self._newer.files_of(each) for each in repeated}
         self._settings = list({file.key: file for own in settings.values() for file in own}.values())
         dropped = [each for each in dropped if not settings.get(each.claim.claimant)]
         files = remaining_files(self._ledger, self.share.target.stack, affected, removals, lambda _: False)
         unknown = "pyplay does not know what the task changed"
-        self._left = [
-            *(remainder.Left(each.claim, f"the task '{each.claim.shown_name}'", unknown) for each in dropped),
+        self._leftovers = [
+            *(remainder.Leftover(each.claim, f"the task '{each.claim.shown_name}'", unknown) for each in dropped),
             *remainder.backups(self._goals.values(), self._ledger),
             *remainder.unrecorded(self._goals.values(), self._changes.emptied, planned),
             *remainder.lost_data(self._goals.values(), remover),
             *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, Slot(0, 0)).task),
         ]
-        self._certain = [*notes_on(files), *self._doubts(plan, remover.project)]
+        self._certain_lines = [*notes_on(files), *self._doubts(plan, remover.project)]
         self._named_files = {Key(machine, "path", file.path) for machine, file in files}
         self._named_files.update(each.key for each in self._settings)
         self._gone = {each.key for each in removals if each.gone}
         self._kept = self._reasons_to_keep(removals)
-        notes = self._remain(remainder.left_of(self._goals[key], reason) for key, reason in self._kept.items())
+        notes = self._note_remaining(
+            remainder.leftover_of(self._goals[key], reason) for key, reason in self._kept.items()
+        )
 
         keys = {removal.key for removal in removals}.union(planned.held)
         released = (each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE)
-        forgotten = (*(each for each in released if each.claim.host in affected), *self._only_found(affected))
+        forgotten = (*(each for each in released if each.claim.host in affected), *self._forgotten_entries(affected))
         reason = f"cannot be undone: {unknown}"
         shown = [
             *self._with_own_entries(removals),
@@ -292,10 +310,13 @@ class Reverts:
                 reasons[removal.key] = removal.reason.removeprefix("cannot be undone: ") or "it cannot be restored"
         return {key: reasons[key] for key in self._goals if key in reasons}
 
-    def _remain(self, found: Iterable[remainder.Left]) -> list[str]:
+    def _note_remaining(self, found: Iterable[remainder.Leftover]) -> list[str]:
         """Note that `found` remains besides what is certain to, and return the lines that say so."""
-        left = [*found, *self._left]
-        self.remaining = [*remainder.remaining_lines(each for each in left if not each.is_by_product), *self._certain]
+        left = [*found, *self._leftovers]
+        self.remaining = [
+            *remainder.remaining_lines(each for each in left if not each.is_by_product),
+            *self._certain_lines,
+        ]
         return [*self.remaining, *remainder.remaining_lines(each for each in left if each.is_by_product)]
 
     def verify(self, remover: Remover, run: str) -> list[str]:
@@ -308,15 +329,15 @@ class Reverts:
         reasons = {goal.key: self._kept.get(goal.key, reason) for goal, reason in unmet}
         set_again = self._goals.keys() - reasons.keys() - restored
         reasons |= lasting_options(remover, (goal for goal in goals if goal.key in set_again))
-        left = [remainder.left_of(self._goals[key], reason) for key, reason in reasons.items()]
+        left = [remainder.leftover_of(self._goals[key], reason) for key, reason in reasons.items()]
         left += remainder.unmet_settings(remover, self._settings)
 
-        hosts = self._planned.hosts.keys() - self._fresh
+        hosts = self._planned.hosts.keys() - self._hosts_without_past
         all_records = (*self._changes.records, *self._ledger.changes(run))
         records = [each for each in all_records if any(claim.host in hosts for claim in each.entry.last_claims)]
         rollbacks = {run, *(each.name for each in self.subject.runs if each.rolls_back_to)}
         left += remainder.created_files(remover, records, rollbacks, self._named_files)
-        return self._remain(left)
+        return self._note_remaining(left)
 
     def returning(self) -> list[str]:
         """Return the lines with which the preview starts."""
@@ -328,18 +349,19 @@ class Reverts:
             own = self._changes.entries.get(removal.key, removal.entry)
             yield replace(removal, entry=replace(own, attributes=removal.entry.attributes))
 
-    def _only_found(self, hosts: Collection[str]) -> Iterator[Removal]:
+    def _forgotten_entries(self, hosts: Collection[str]) -> Iterator[Removal]:
         """Yield the removals that forget what only the newer runs have claimed, and what leaves nothing to revert."""
         planned = self._planned
+
+        def is_from_newer_run(claim: Claim) -> bool:
+            is_newer = claim.host in hosts and claim.host in self.subject.taken.get(claim.run, ())
+            return is_newer and planned.undecided_position(claim) is None
+
         for scope in self._ledger.scopes(self.share.target.stack):
-            is_planned = scope in hosts or any(key.scope == scope for key in planned.uses)
-            for key, entry in self._ledger.entries(scope).items() if is_planned else ():
-                is_new = entry.claims and all(
-                    claim.host in self.subject.taken.get(claim.run, ())
-                    and claim.host in hosts
-                    and planned.undecided_position(claim) is None
-                    for claim in entry.claims
-                )
+            if scope not in hosts and not any(key.scope == scope for key in planned.uses):
+                continue
+            for key, entry in self._ledger.entries(scope).items():
+                is_new = entry.claims and all(map(is_from_newer_run, entry.claims))
                 is_overwritten = key in self._goals and kind_of(key.kind).saves_nothing
                 if is_new and (entry.ownership is Ownership.OBSERVED or is_overwritten) and key not in planned.uses:
                     reason = "only a newer revision declared it, and it leaves nothing to revert"
@@ -367,7 +389,7 @@ class Reverts:
         return any(goal.claim.host == host for goal in self._goals.values())
 
     def _held_lines(self, *, drifted: bool = False) -> Iterator[str]:
-        """Yield what the revision would change although the runs have not, or only that of it which has `drifted`."""
+        """Name the held resources that the newer runs have not changed: either the `drifted` ones, or the others."""
         held = {key: use for key, use in self._planned.held.items() if key not in self._goals}
         held = {key: use for key, use in held.items() if file_of(key) not in self._goals}
         held = {key: use for key, use in held.items() if use.host not in self._roles.elsewhere}
@@ -378,11 +400,12 @@ class Reverts:
         for key, use in held.items():
             entry = entries.get(key)
             has_drifted = entry is not None and bool(drifted_attributes(entry, use.resource.before))
-            if drifted == (has_drifted and self.subject.named is not None):
+            counts_as_drift = has_drifted and self.subject.named is not None  # only if the user has named the target
+            if counts_as_drift == drifted:
                 names[use.host].append(describe(entry or LedgerEntry(key=key, secret=use.resource.secret)))
         if drifted:
             return by_hosts("Changed outside an apply, and not rolled back, on", names)
-        return by_hosts("Held as it is on", {host: [join_names(own, _MOST_HELD)] for host, own in names.items()})
+        return by_hosts("Held as it is on", {host: [join_names(own, _MAX_HELD)] for host, own in names.items()})
 
 
 def run_in_order(project: Project) -> None:
@@ -397,15 +420,21 @@ def _by_host(reverts: Iterable[tuple[Goal, str]]) -> dict[str, list[Revert]]:
     by_host: defaultdict[str, list[Revert]] = defaultdict(list)
     for goal, address in reverts:
         key, claim = goal.key, goal.claim
-        before, after = goal.records[-1].entry.attributes, None if _is_rebuilt(goal) else goal.state
+        before = goal.records[-1].entry.attributes
+        after = None if _is_rebuilt(goal) else goal.state
+        if after is None:
+            change = Change.REMOVE
+        else:
+            change = Change.CREATE if before is None else Change.UPDATE
         is_tree = kind_of(key.kind).is_tree or (before or {}).get("type") == "directory"
+        path = f"{key.id.file}/" if is_tree else key.id.file
         resource = Resource(
             id=key.id,
-            change=Change.REMOVE if after is None else Change.CREATE if before is None else Change.UPDATE,
+            change=change,
             endpoint="" if key.scope == claim.machine else key.scope,
             before=before,
             after=after,
-            writes=(key.id.file + "/" * is_tree,) if key.identity.startswith("/") else (),
+            writes=(path,) if key.identity.startswith("/") else (),
             opaque=kind_of(key.kind).is_software,
         )
         by_host[claim.host].append(Revert(address, claim.machine, resource))
@@ -430,16 +459,13 @@ def _is_rebuilt(goal: Goal) -> bool:
     """Whether the runs have put something in the place of a directory. That goes, and the tasks make the directory."""
     now = goal.records[-1].entry.attributes
     was_removed = any(each.change is Change.REMOVE for each in goal.records)
-    return (
-        was_removed
-        and (goal.state or {}).get("type") == "directory"
-        and now is not None
-        and now.get("type") != "directory"
-    )
+    was_directory = (goal.state or {}).get("type") == "directory"
+    is_something_else = now is not None and now.get("type") != "directory"
+    return was_removed and was_directory and is_something_else
 
 
 def _undoable(changes: NetChanges) -> list[ChangeRecord]:
-    """Return the records of `changes`, without those of the directories that no undo brings back."""
+    """Return the records of `changes`, without those of the directories that no undo restores."""
     omitted: set[int] = set()
     for goal in filter(_is_rebuilt, changes.goals.values()):
         last_removal = max(number for number, each in enumerate(goal.records) if each.change is Change.REMOVE)
@@ -447,7 +473,7 @@ def _undoable(changes: NetChanges) -> list[ChangeRecord]:
     return [each for each in changes.records if id(each) not in omitted]
 
 
-def _unsure(step: Step) -> Step:
+def _without_service_state(step: Step) -> Step:
     """Return `step`, without relying on the state of its service. A bad release may have left that in a crash loop."""
     if step.settled and any(resource.id.kind == "service" for resource in step.managed):
         return replace(step, settled=False, reason="the state of the service during the rollback")

@@ -20,7 +20,7 @@ class Share(NamedTuple):
     Attributes:
         affected: The hosts that it changes.
         elsewhere: The affected hosts of the other shares.
-        unaffected: The hosts that have nothing to take back.
+        unaffected: The hosts that have nothing to revert.
         without_target: The affected hosts that have had no good apply.
         with_revision: The hosts whose own last good apply has the revision of `target`.
         free: The hosts and stable addresses of tasks that may change whatever they manage.
@@ -45,7 +45,8 @@ def shares_of(subject: Subject, free: Collection[tuple[str, str]]) -> list[Share
     # The arguments of a `script` do not show that it was edited. If nothing else differs, any action may have.
     scripts = (each for each in changes.actions if traits_of(each.claims[0].action).name == "script")
     affected = subject.affected_hosts(changes, targets).union(host for host, _ in free)
-    affected.update(each.claims[0].host for each in (scripts if affected else changes.actions))
+    possibly_edited = scripts if affected else changes.actions
+    affected.update(each.claims[0].host for each in possibly_edited)
     if subject.named and not affected:
         affected = subject.hosts
     runs = {run.revision: run for run in sorted((newest, *targets.values()), key=lambda run: run.name)}
@@ -53,16 +54,18 @@ def shares_of(subject: Subject, free: Collection[tuple[str, str]]) -> list[Share
     in_order = dict.fromkeys([*(goal.claim.host for goal in changes.goals.values()), *sorted(affected)])
     for host in (host for host in in_order if host in affected):
         by_revision[targets.get(host, newest).revision].add(host)
-    unaffected, without_target = frozenset(subject.hosts - affected), frozenset(affected - targets.keys())
+    if not by_revision:  # there is still a share, which changes no host
+        by_revision[newest.revision] = set()
+
     return [
         Share(
             target=runs[revision],
             affected=frozenset(hosts),
             elsewhere=frozenset(affected - hosts),
-            unaffected=unaffected,
-            without_target=without_target,
+            unaffected=frozenset(subject.hosts - affected),
+            without_target=frozenset(affected - targets.keys()),
             with_revision=frozenset(host for host, run in targets.items() if run.revision == revision),
             free=free,
         )
-        for revision, hosts in (by_revision or {newest.revision: set[str]()}).items()
+        for revision, hosts in by_revision.items()
     ]

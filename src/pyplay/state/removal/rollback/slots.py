@@ -26,13 +26,13 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.removals import Removal
     from pyplay.state.recording.controller.net_changes import Goal
     from pyplay.state.removal.common.batches import Schedule
-    from pyplay.state.removal.rollback.planned import Planned
+    from pyplay.state.removal.rollback.revision_plan import RevisionPlan
 
 EARLY, LATE = -1, sys.maxsize
 
 
 class Slot(NamedTuple):
-    """A point in a host's way through the plays. Slots of one host compare by time.
+    """A point in a host's run of the plays. Slots of one host compare by time.
 
     Attributes:
         number: The number of the play among those of the host.
@@ -51,14 +51,14 @@ def slots_of(
     removals: Sequence[Removal],
     goals: Mapping[Key, Goal],
     entries: Mapping[Key, LedgerEntry],
-    planned: Planned,
+    planned: RevisionPlan,
     schedule: Schedule,
 ) -> dict[Key, Slot]:
     """Return the slot of each of `removals` that changes its host. `entries` are those of the ledger."""
     changing = [each for each in removals if each.changes]
     slots = {each.key: _own_slot(each.claim, goals[each.key], planned, schedule) for each in changing}
     in_place = {each.claim.claimant: slots[each.key] for each in changing if slots[each.key].task}
-    late = read_by_handlers(changing).union(_behind_links(changing, entries, planned))
+    late = read_by_handlers(changing).union(_in_use_through_links(changing, entries, planned))
     for removal in changing:
         if removal.is_implied and removal.claim.claimant in in_place:  # as the dependencies of a package
             slots[removal.key] = in_place[removal.claim.claimant]
@@ -70,10 +70,13 @@ def slots_of(
     return slots
 
 
-def _own_slot(claim: Claim, goal: Goal, planned: Planned, schedule: Schedule) -> Slot:
+def _own_slot(claim: Claim, goal: Goal, planned: RevisionPlan, schedule: Schedule) -> Slot:
+    """Return the slot of the task that manages the resource of `goal`, or else the start of a play."""
     host = planned.hosts[claim.host]
     positions = (use.position for use in planned.uses_of(goal) if use.host == claim.host)
-    position = next(positions, None if goal.earlier_claim is None else planned.undecided_position(claim))
+    position = next(positions, None)
+    if position is None and goal.earlier_claim is not None:
+        position = planned.undecided_position(claim)
     task = "" if position is None else host.steps[position].address
     own = (play for play in host.plays if Address(task or claim.address).is_inside(play))
     rolling = (play for play in host.plays if schedule.rollout_at(play).is_rolling)
@@ -96,7 +99,7 @@ def _wait_for_later(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
 
 
 def _wait_for_parts(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None:
-    """Keep each file behind those of its parts that precede it. Its mode may return only after their content."""
+    """Keep each file behind those of its parts that precede it. Its mode is restored only after their content."""
     of_parts: defaultdict[Key, list[Slot]] = defaultdict(list)
     for key in (removal.key for removal in removals):
         if kind_of(key.kind).is_part:
@@ -105,7 +108,9 @@ def _wait_for_parts(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
             slots[key] = max([slots[key], *of_parts[key]])
 
 
-def _behind_links(removals: Sequence[Removal], entries: Mapping[Key, LedgerEntry], planned: Planned) -> Iterator[Key]:
+def _in_use_through_links(
+    removals: Sequence[Removal], entries: Mapping[Key, LedgerEntry], planned: RevisionPlan
+) -> Iterator[Key]:
     """Yield what stays in use until one of the revision's links is switched, as a release behind `current` does."""
     deleted = {each.key for each in removals if each.disposition is Disposition.REMOVE}
     in_use: set[Key] = set()  # the links' targets, and the deleted directories around them

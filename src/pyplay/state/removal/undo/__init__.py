@@ -1,4 +1,4 @@
-"""Decide what `pyplay undo` takes back of one run.
+"""Decide which changes of one run `pyplay undo` reverts.
 
 Suppose that an apply has unpacked a new release over the old one, set a line in its `app.conf` again, and written
 `/etc/motd`:
@@ -8,6 +8,6 @@ Suppose that an apply has unpacked a new release over the old one, set a line in
 3. So the rules in `undo_blockers` keep the line and the archive, each with a reason. What those need stays, too.
 4. `pyplay undo` probes the rest on the host. If somebody has edited `/etc/motd` since, a further rule keeps that.
 5. When `execute` has restored the file, `run_undo` says what its entry in the ledger becomes.
-6. If the apply has also renamed a task that had nothing to change, `former_claims` brings its old claim back.
+6. If the apply has also renamed a task that had nothing to change, `former_claims` restores its old claim.
    `renames` ensures that a pending load of a renamed task is known under its old address, too.
 """

@@ -49,7 +49,8 @@ class FileRestore(RunUndo):
             if record.observation and _is_named(record, tasks):
                 self.scopes[key.scope][key].append(record)
             elif key.identity.startswith("/"):
-                self._other_tasks[Key(key.scope, "path", key.id.file)][f"'{record.entry.claims[0].shown_name}'"] = None
+                file = Key(key.scope, "path", key.id.file)
+                self._other_tasks[file][f"'{record.entry.claims[0].shown_name}'"] = None
 
     def claims_to_lock(self, scope: str) -> list[Claim]:
         """Return the claims of the chosen tasks."""
@@ -72,7 +73,7 @@ class FileRestore(RunUndo):
             return f"other tasks of the run also changed the file: {join_names(list(others))}"
         return ""
 
-    def completed(
+    def after_probe(
         self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
     ) -> list[Removal]:
         """Return the `probed` removals. A file that the host has declined to restore is kept."""
@@ -117,9 +118,8 @@ def _is_named(record: ChangeRecord, patterns: Sequence[str]) -> bool:
 
 def _unknown_task_error(run: str, task: str, observed: Iterable[ChangeRecord]) -> OptionsError:
     names = [*dict.fromkeys(f"'{record.entry.claims[0].shown_name}'" for record in observed)]
-    hint = (
-        f"files changed during {join_names(names, 20)}"
-        if names
-        else f"name another run, or omit {RESTORE_FILES_OPTION}"
-    )
+    if names:
+        hint = f"files changed during {join_names(names, 20)}"
+    else:
+        hint = f"name another run, or omit {RESTORE_FILES_OPTION}"
     return OptionsError.of("no-entry", f"run {run} has no changed files for the task '{task}'", help=hint)

@@ -1,8 +1,8 @@
-"""Set back the claims that a run has added, altered or ended.
+"""Restore the claims that a run has added, altered or ended.
 
 If a role gets another parameter, the addresses of its tasks change. So each of them makes a new claim, and the old ones
 end, although no resource need change. An undo that only dropped the new claims would leave those resources without any.
-So a run records each claim that it alters or ends (see `ledger.claims.record_of_claims`), and those come back.
+So a run records each claim that it alters or ends (see `ledger.claims.record_of_claims`), and an undo restores those.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ class FormerClaims:
     def __init__(self, run: str) -> None:
         self._run = run
         self._claims: defaultdict[Key, dict[tuple[str, ...], Claim]] = defaultdict(dict)  # by resource and task
-        self._ended: dict[Key, tuple[Claim, ...]] = {}  # of the left resources that the run has taken up again
+        self._ended: dict[Key, tuple[Claim, ...]] = {}  # of the left resources that the run has claimed again
 
     def add(self, record: ChangeRecord) -> None:
         """Note the claims in a record that `is_of_claims`."""
@@ -36,7 +36,7 @@ class FormerClaims:
         if record.entry.ended:
             self._ended[key] = record.entry.ended
 
-    def set_back(self, entry: LedgerEntry) -> LedgerEntry:
+    def restored(self, entry: LedgerEntry) -> LedgerEntry:
         """Return `entry` with the claims that it had before the run."""
         former = dict(self._claims.get(entry.key, {}))
         staying: list[Claim] = []
@@ -56,14 +56,14 @@ class FormerClaims:
         """Whether the run has made `claim` for the first time. The names of runs sort by the time of their start."""
         if claim.run != self._run:
             return False
-        first_recorded = timed_name(claim.order / 1e6)
+        first_recorded = timed_name(claim.order / 1e6)  # `order` is that time, in microseconds
         return first_recorded > self._run
 
     def release(self, entry: LedgerEntry) -> Removal | None:
-        """Return the removal that sets back the claims of a resource which the run has not changed, if one is due."""
+        """Return the removal that restores the claims of a resource which the run has not changed, if one is due."""
         if entry.run >= self._run or not entry.is_readable or not entry.claims:
             return None
-        before = self.set_back(entry)
+        before = self.restored(entry)
         differing = (*other_claims(entry, before.claims), *other_claims(before, entry.claims))
         # If a later run has claimed the resource for the same stack and host, its claims have replaced this run's.
         claimed_later = {(claim.stack, claim.host) for claim in entry.claims if claim.run > self._run}

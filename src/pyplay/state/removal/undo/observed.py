@@ -1,6 +1,6 @@
 """Work out the removals that restore the files which changed while a run's commands and third-party modules ran.
 
-pyplay does not know what else such a task did. So an undo only lists its files, unless the user asks for them or the
+pyplay does not know what else such a task did. So an undo only lists its files, unless the user requests them or the
 module's description says that the file is its whole effect. See `ledger.observed_files`.
 """
 
@@ -54,6 +54,7 @@ def file_removals(records: Iterable[ChangeRecord]) -> list[Removal]:
 
 
 def _removal(records: Sequence[ChangeRecord]) -> Removal:
+    """Return the removal that reverts `records`, which are the changes of one file."""
     former, last = records[0].before, records[-1].entry
     # The first claim decides the user. That user has reported the former state, so no other user writes it.
     claims = tuple({task_of(claim): claim for record in reversed(records) for claim in record.entry.claims}.values())
@@ -87,4 +88,4 @@ def listing(records: Sequence[ChangeRecord]) -> str:
     names = join_names([removal.entry.label for removal in file_removals(records)], _MAX_LISTED)
     if database := changed_database(records):
         return f"files changed while the task ran (not restorable, because the {database} database changed): {names}"
-    return names and f"files changed while the task ran: {names}"
+    return f"files changed while the task ran: {names}" if names else ""

@@ -1,7 +1,7 @@
 """Find the addresses that the tasks of a run had before it.
 
-If a command has loaded a task's change, as under `when: rules is changed`, the undo leaves a load: the next apply
-reports that task as changed. That may well be an apply of the earlier project, where the task has another address.
+A command may have loaded a task's change, as under `when: rules is changed`. After an undo, it must run again, so the
+next apply reports that task as changed. That apply may use the earlier project, where the task has another address.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Work out the removals that undo the changes of one run.
 
 The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
-removed or pruned is restored. If the run has only found a resource as wanted, its claim is dropped, since the
+removed or pruned is restored. If the run has only found a resource as declared, its claim is dropped, since the
 resource may have come with one of the changes.
 
 The rules in `undo_blockers` say which changes stay. The run's actions, such as `command` tasks, cannot be undone, and
@@ -28,6 +28,7 @@ from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import (
     Rules,
     keep_needed,
+    keeps_change,
     keeps_its_dependencies,
     own_disposition,
 )
@@ -41,7 +42,7 @@ from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_dat
 from pyplay.state.removal.undo.trees import (
     overwritten_settings,
     with_states_before_recurse,
-    without_false_returns,
+    without_partly_restored_archives,
     without_states_from_clones,
 )
 from pyplay.state.removal.undo.undo_blockers import (
@@ -61,7 +62,7 @@ if TYPE_CHECKING:
 
 
 class RunUndo:
-    """Plans how to undo the changes of one run.
+    """Plans how to undo the changes of one run: `decide` proposes the removals, and `after_probe` corrects them.
 
     The attribute `scopes` holds the changes by scope, and then by resource.
     """
@@ -108,7 +109,8 @@ class RunUndo:
         for task, records in self._observed.items():
             claim = _claim_of(records[0])
             if task not in recorded and not claim.handler:
-                key = Key(task[0], ACTION, short_name(claim.action))
+                scope = task[0]
+                key = Key(scope, ACTION, short_name(claim.action))
                 self._add_action(LedgerEntry(key=key, claims=(claim,)), self.scopes[key.scope])
 
     def with_observed_files(self, removals: Iterable[Removal]) -> Iterator[Removal]:
@@ -120,7 +122,7 @@ class RunUndo:
             yield removal.with_advice(evidence=listing(records)) if records else removal
 
     def blocking(self, removals: Iterable[Removal]) -> tuple[Removal, ...]:
-        """Return those of `removals` because of which none may be carried out."""
+        """Return those of `removals` that prevent the whole undo. Only `FileRestore` has any."""
         del removals
         return ()
 
@@ -209,7 +211,7 @@ class RunUndo:
         by_id = {key.id: removal for key, removal in removals.items()}
         removals |= {each.key: each for each in attached_to(by_id, forgotten, rules)}  # the grants of a new role
         for key, removal in removals.items():
-            if removal.disposition is Disposition.RELEASE:  # only its entry is left to set back
+            if removal.disposition is Disposition.RELEASE:  # only its entry is left to restore
                 removals[key] = replace(removal, gone=True)
         # A secret name that cannot be decrypted differs between records, so the lookup above misses it. Its
         # placeholder, the alias, does not differ. Such a resource is listed as kept.
@@ -223,8 +225,7 @@ class RunUndo:
         keep_needed(removals, staying)
         ordered = RemovalOrder(reversed(removals.values())).sorted()
         # A service that starts before the last file is reverted runs with that file's old content.
-        backwards = reversed(ordered)
-        up_to_last_file = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), backwards)
+        up_to_last_file = dropwhile(lambda each: not _changes_file(each), reversed(ordered))
         for removal in up_to_last_file:
             if new_service_state(removal) == "started":
                 self._add_restart(scope, removal.claim)
@@ -233,7 +234,9 @@ class RunUndo:
     def _files_of_described_modules(self, removals: Mapping[Key, Removal]) -> dict[Key, Removal]:
         """Return the removals of the files that are the whole effect of the resources of `removals`."""
         files: dict[Key, Removal] = {}
-        for removal in removals.values() if self._observed else ():
+        if not self._observed:
+            return files
+        for removal in removals.values():
             is_protected = any(claim.lifecycle.get("prevent_destroy") for claim in removal.claims)
             if removal.entry.run != self._run or removal.sealed or removal.has_destroy_false or is_protected:
                 continue
@@ -249,12 +252,12 @@ class RunUndo:
         return files
 
     def _releases(self, scope: str, entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
-        """Return the removals that set back the claims on the resources which the run has not changed."""
+        """Return the removals that restore the claims on the resources which the run has not changed."""
         releases = (self._former.release(entry) for key, entry in entries.items() if key not in self.scopes[scope])
         return [removal for removal in releases if removal]
 
     def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
-        """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
+        """Whether the changes of one resource are still to be undone. After an undo, its entry has an earlier run."""
         last = records[-1]
         previous = records[0].previous
         if not last.is_removal:
@@ -265,8 +268,8 @@ class RunUndo:
         if not changes_among(records):  # only claims were dropped, and it has claims again
             return False
         is_confirmed = last.change is Change.NONE  # otherwise only the host knows whether the removal was made
-        is_back = is_confirmed and previous is not None and _version_of(current) == _version_of(previous)
-        return not is_back
+        is_restored = is_confirmed and previous is not None and _version_of(current) == _version_of(previous)
+        return not is_restored
 
     def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
@@ -284,7 +287,7 @@ class RunUndo:
             current = replace(records[-1].previous or records[-1].entry, run=self._run, kept="")
         current = current or records[-1].entry
         changes = changes_among(records)
-        if not changes:  # the run has only dropped claims, which come back without a call to the host
+        if not changes:  # the run has only dropped claims, which are restored without a call to the host
             return Removal(
                 entry=current, claims=current.claims, disposition=Disposition.RELEASE, gone=True, returns=True
             )
@@ -336,7 +339,7 @@ class RunUndo:
         disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
         return replace(removal, disposition=disposition, former=former, reason="")
 
-    def completed(
+    def after_probe(
         self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
     ) -> list[Removal]:
         """Return the `probed` removals as they are shown and carried out. `read` reads resources on their hosts."""
@@ -353,12 +356,12 @@ class RunUndo:
         kept = kept_by(AFTER_PROBE, removals, facts)
         removals |= kept
         keep_needed(removals, [removal.entry for removal in kept.values()])
-        return list(without_false_returns([*removals.values()]))
+        return list(without_partly_restored_archives([*removals.values()]))
 
     def _as_shown(self, removal: Removal) -> Removal:
-        """Return `removal` with what its change has destroyed for good."""
+        """Return `removal` with what its change has destroyed permanently."""
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
-        if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so the resource is back already
+        if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so it is restored already
             return replace(removal, disposition=Disposition.RELEASE)
         had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
         is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
@@ -370,7 +373,7 @@ class RunUndo:
         """Return the claims that the resource of `removal` had before the run."""
         if records := self.scopes[removal.key.scope].get(removal.key):
             return records[0].previous.claims if records[0].previous else ()
-        return self._former.set_back(removal.entry).claims
+        return self._former.restored(removal.entry).claims
 
     def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         """Return `entry` as it was before the run, if its change was undone."""
@@ -378,7 +381,7 @@ class RunUndo:
             return entry
         records = self.scopes[entry.key.scope].get(entry.key)
         if not records:  # the run has only found it
-            return self._former.set_back(entry)
+            return self._former.restored(entry)
         first = records[0]
         claim = _claim_of(first)
         previous = first.previous
@@ -396,7 +399,7 @@ class RunUndo:
             return replace(before, claims=())
         if first.previous and not claims:  # 0.3.0 did not record the claim of a task that was renamed
             return replace(before, claims=entry.claims)
-        return self._former.set_back(before)
+        return self._former.restored(before)
 
 
 def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]:
@@ -413,7 +416,7 @@ def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]
 
 
 def _lost_paths(removals: Sequence[Removal]) -> dict[str, set[str]]:
-    """Return, by scope, the files and links whose former state `removals` do not bring back."""
+    """Return, by scope, the files and links whose former state `removals` do not restore."""
     lost: defaultdict[str, set[str]] = defaultdict(set)
     for entry in (removal.entry for removal in not_undone(removals)):
         if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
@@ -438,6 +441,10 @@ def _has_started_again(records: Sequence[ChangeRecord]) -> bool:
     """Whether the last of `records` starts a service that was running before the first."""
     states = (records[0].before, records[-1].before, records[-1].entry.attributes)
     return [(attributes or {}).get("state") for attributes in states] == ["started", "stopped", "started"]
+
+
+def _changes_file(removal: Removal) -> bool:
+    return removal.changes and removal.key.identity.startswith("/")
 
 
 def _has_made_directory(record: ChangeRecord) -> bool:
@@ -478,17 +485,16 @@ def has_reported_change(action: Removal) -> bool:
 
 
 def not_undone(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the changes that an undo does not take back, or only in part.
+    """Return the changes that an undo does not revert, or reverts only in part.
 
     A task that has reported no change is never listed. By-products, such as a package's dependency, are listed only
     together with something else: by themselves, they do not make an undo incomplete.
     """
-    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
-    kept = [each for each in kept if not each.is_action or has_reported_change(each)]
-    partial = [each for each in removals if each.reason and (_restores(each) or _stays_in_effect(each))]
+    kept = [each for each in filter(keeps_change, removals) if not each.is_action or has_reported_change(each)]
+    partly_restored = [each for each in removals if each.reason and (_restores(each) or _stays_in_effect(each))]
     has_kept_more_than_by_products = any(each.returns or not is_by_product(each) for each in kept)
-    if partial or has_kept_more_than_by_products:
-        return kept + partial
+    if partly_restored or has_kept_more_than_by_products:
+        return kept + partly_restored
     return []
 
 

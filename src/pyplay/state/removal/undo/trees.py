@@ -1,10 +1,11 @@
-"""Correct what an undo takes for a file's former state, if an earlier task of the run has written a whole tree.
+"""Correct the recorded former state of a file for an undo, if an earlier task of the run has written a whole tree.
 
-A task that unpacks an archive, clones a repository or sets `recurse` saves nothing about the single files. Say that it
-unpacks a new release over `app.conf`, and that a `lineinfile` then sets the port again. The ledger has the line that
+A task that unpacks an archive, clones a repository or sets `recurse` saves nothing about the single files. For example,
+it unpacks a new release over `app.conf`, and a `lineinfile` then sets the port again. The ledger has the line that
 `lineinfile` has found, but that is only the release's default, and not what the host had before the run.
 
-`without_false_returns` keeps an undo from reporting a pruned archive as back while some of its files are not.
+`without_partly_restored_archives` keeps an undo from reporting a pruned archive as restored while some of its files are
+not.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from pyplay.ledger.model import ACTION, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, text_digest
 from pyplay.state.plan.model.removals import Disposition, Removal
+from pyplay.state.removal.common.dispositions import keeps_change
 from pyplay.state.removal.common.paths import is_within
 
 if TYPE_CHECKING:
@@ -31,7 +33,7 @@ if TYPE_CHECKING:
 def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[ChangeRecord]:
     """Return a run's `changes`, without a former state for the paths that it has cloned and then deleted again.
 
-    If a run clones a repository and deletes its `docs/`, an undo must not bring `docs/` back.
+    If a run clones a repository and deletes its `docs/`, an undo must not restore `docs/`.
     """
     records = list(changes)
     clones = defaultdict[str, dict[str, bool]](dict)  # by scope and path: whether the directory itself is new
@@ -128,24 +130,24 @@ def _is_recursive(ledger: Ledger, record: ChangeRecord, module: str) -> bool:
     return "recursive" in json.loads(ledger.content(record.kept) or "{}")
 
 
-def without_false_returns(removals: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `removals` so that a pruned archive counts as back only if its files are. Otherwise only its entry returns.
+def without_partly_restored_archives(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals` so that a pruned archive counts as restored only if its files are. Else only its entry is.
 
-    An undo unpacks nothing. It brings back the files that the prune has deleted, but not those of the old release
+    An undo unpacks nothing. It restores the files that the prune has deleted, but not those of the old release
     which the new one has overwritten.
     """
-    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
+    kept = list(filter(keeps_change, removals))
     newer_trees = [each.key for each in kept if kind_of(each.key.kind).is_tree]
     with_lost_files = {each.claim.claimant for each in kept if each.returns}
 
-    def is_back(archive: Removal) -> bool:
+    def is_restored(archive: Removal) -> bool:
         top = archive.key.id.file
         others = (tree.id.file for tree in newer_trees if tree.scope == archive.key.scope)
         is_overwritten = any(is_within(top, other) or is_within(other, top) for other in others)
         return not is_overwritten and archive.claim.claimant not in with_lost_files
 
     for removal in removals:
-        if removal.key.kind == "archive" and removal.returns and removal.changes and not is_back(removal):
+        if removal.key.kind == "archive" and removal.returns and removal.changes and not is_restored(removal):
             yield replace(removal, disposition=Disposition.RELEASE, gone=True)
         else:
             yield removal

@@ -1,6 +1,6 @@
-"""The rules by which an undo keeps a change, instead of taking it back.
+"""The rules by which an undo keeps a change, instead of reverting it.
 
-A rule gets the removal that would take one change back. It returns the reason to keep the change, which the user reads,
+A rule gets the removal that would revert one change. It returns the reason to keep the change, which the user reads,
 or None if it has no objection. There are three lists of rules, at the end of this file:
 
     BEFORE_PROBE    what the ledger alone shows
@@ -47,7 +47,7 @@ class RunFacts:
         before_command: What the run has changed before a task such as `command` or `shell` has reported a change.
         overwritten: The files and lines that a tree, such as an archive, has overwritten before a task set them again.
             Each has that tree.
-        lost_paths: After the probe, by scope, the files and links whose former state does not come back.
+        lost_paths: After the probe, by scope, the files and links whose former state is not restored.
         sources: After the probe, what the hosts have now at the `source_of` the copies in `before_command`.
     """
 
@@ -109,8 +109,8 @@ def kept_by(rules: Sequence[Rule], removals: Mapping[Key, Removal], run: RunFact
     for rule in rules:
         undo = Undo(run, {**removals, **kept})
         for key, removal in removals.items():
-            is_back_already = removal.returns and removal.gone
-            if key in kept or is_back_already:
+            is_restored_already = removal.returns and removal.gone
+            if key in kept or is_restored_already:
                 continue
             reason = rule(removal, undo)
             if reason is not None:
@@ -129,7 +129,7 @@ def changed_by_later_run(removal: Removal, undo: Undo) -> str | None:
 
 
 def shared_with_other_stack(removal: Removal, undo: Undo) -> str | None:
-    """The run has created the resource, but another playbook wants it, too."""
+    """The run has created the resource, but another playbook declares it, too."""
     was_created = removal.entry.ownership is Ownership.OWNED
     others = {claim.stack for claim in removal.entry.claims if claim.present} - {undo.run.stacks[removal.key]}
     if was_created and others:
@@ -219,7 +219,7 @@ def link_to_broken_release(removal: Removal, undo: Undo) -> str | None:
 
 
 def last_copy(removal: Removal, undo: Undo) -> str | None:
-    """The run has made a backup of a file on the host, and the original does not come back."""
+    """The run has made a backup of a file on the host, and the original is not restored."""
     run = undo.run
     key = removal.key
     lost = run.lost_paths.get(key.scope, ())
@@ -251,7 +251,7 @@ def _task_of(removal: Removal) -> tuple[str, ...]:
 
 
 def _first_staying(changes: Sequence[Removal]) -> Removal | None:
-    """Return the first of one task's `changes` that is not undone, and for whose sake the others stay, too.
+    """Return the first of one task's `changes` that is not undone, and because of which the others stay, too.
 
     Data, such as a user's home, does not count. Nor does a directory or file that only contains the others.
     """

@@ -4,10 +4,10 @@ pyplay knows no general way to remove a user or a database, but the module that 
 {state: absent}}`, the recorded call `{name: app}` is repeated as `{name: app, state: absent}`.
 
 A module does whatever it is told, so the call is first tried in check mode. It is not made if somebody has changed the
-resource since pyplay applied it, or if it would also affect a resource that stays. A third-party module's word is not
-enough: its check mode must tell the resource from its absence, and must find nothing to do after the call.
+resource since pyplay applied it, or if it would also affect a resource that stays. A third-party module's result is
+verified: its check mode must show whether the resource exists, and must find nothing to do after the call.
 
-An undo brings a removed resource back in the same way: with its former version or attributes, or else by repeating the
+An undo restores a removed resource in the same way: with its former version or attributes, or else by repeating the
 call that made it.
 """
 
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 MAX_REASON_LENGTH = 500
 _MAX_WARNINGS = 5
-_CHANGED = RemovalAnswer(
+_MODIFIED_SINCE = RemovalAnswer(
     Status.LEFT, "the resource was modified after pyplay last applied it", obstacle=Obstacle.CHANGED
 )
 _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
@@ -56,14 +56,14 @@ def failure(result: ResultView) -> RemovalAnswer:
 
 
 def with_loss(change: Resource, loss: str) -> Resource:
-    """Return `change` with a note in its undo data of what it destroys for good, if anything."""
+    """Return `change` with a note in its undo data of what it destroys permanently, if anything."""
     return replace(change, kept={**change.kept, "loss": loss}) if loss else change
 
 
 def creating_call(
     declaration: Declaration, removal: Removal, calls: Sequence[ModuleOptions], place: str | None
 ) -> ModuleOptions | RemovalAnswer:
-    """Return the one of the recorded `calls` from which `removal` is made, narrowed to its resource, or why none is.
+    """Return the recorded call that has created the resource, narrowed to it. If none is safe to revert, say why.
 
     Calls that name the same resource may still lead to two servers, through two sockets. `place` says which of them has
     created the resource. Without that record, the calls must agree.
@@ -127,21 +127,7 @@ class UndoByModule:
         arguments = {name: value for name, value in arguments.items() if name != SENT_FILES}
         self._original_args = arguments
         self._unrestorable: list[str] = []  # the attributes that the call cannot give their former values
-        # Choose the options that revert the resource, such as `state: absent`.
-        is_from_file_or_url = "/" in str(arguments.get("name", ""))
-        if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
-            self._undo_options = self._fill_placeholders(rule.remove)
-        elif self._is_absent and removal.claim.present and rule.roll_back and is_from_file_or_url:
-            self._undo_options = dict(arguments)  # a repository's package of that name would be another one
-        elif rule.roll_back:  # back to an earlier version
-            self._undo_options = self._fill_placeholders(rule.roll_back)
-            self._expected = dict(applied)
-        elif removal.revoked:  # `_keep_other_groups` fills the list
-            self._undo_options = {"groups": list[str]()}
-        elif self._is_absent:
-            self._undo_options = self._returning_options(former)
-        else:
-            self._undo_options = self._restoring_options(former, altered)
+        self._undo_options = self._choose_undo_options(former, altered)
         # The call has the recorded arguments that the rule allows, overridden by the options that revert them.
         repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
         self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
@@ -153,13 +139,30 @@ class UndoByModule:
         if removal.key.kind == "user" and "groups" in self._undo_options:
             self._granted = set(removal.revoked) or _granted_groups(former, applied, altered)
 
+    def _choose_undo_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
+        """Return the options that revert the resource, such as `state: absent`."""
+        removal, rule = self._removal, self._removal.rule
+        if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
+            return self._fill_placeholders(rule.remove)
+        is_from_file_or_url = "/" in str(self._original_args.get("name", ""))
+        if self._is_absent and removal.claim.present and rule.roll_back and is_from_file_or_url:
+            return dict(self._original_args)  # a repository's package of that name would be another one
+        if rule.roll_back:  # the options that install an earlier version
+            self._expected = dict(removal.entry.attributes or {})
+            return self._fill_placeholders(rule.roll_back)
+        if removal.revoked:  # `_keep_other_groups` fills the list
+            return {"groups": list[str]()}
+        if self._is_absent:
+            return self._recreating_options(former)
+        return self._restoring_options(former, altered)
+
     def _name_unit(self, unit: str) -> None:
         """Make the call name `unit` itself. The task may have used an alias, which disabling the unit has deleted."""
         for option in self._args.keys() & {"name", "service", "unit"}:
             if f"{self._args[option]}.service" != unit:
                 self._args[option] = unit
 
-    async def unreached(self, remote: Remote) -> list[str]:
+    async def unrestored_attributes(self, remote: Remote) -> list[str]:
         """Read a service again, and return the attributes that lack the value which the call was to give them."""
         resources = (await self._call(remote, self._args)).resources
         found = next((each.before for each in resources if each.id == self._removal.key.id), None) or {}
@@ -177,7 +180,7 @@ class UndoByModule:
                 known[name] = saved
         return known
 
-    def _returning_options(self, former: Attributes) -> dict[str, Any]:
+    def _recreating_options(self, former: Attributes) -> dict[str, Any]:
         """Return the options that make the resource again, as it was."""
         fixed = self._kind.returns_with
         restorable = self._removal.rule.restore
@@ -241,7 +244,7 @@ class UndoByModule:
         if outcome is not None:
             is_there = any(each.id == self._removal.key.id and each.before for each in probe.resources)
             if outcome.status is Status.GONE and is_there and self._removal.key.kind == "service":
-                # Save even the state of a stopped service: when an undo brings its package back, that would start it.
+                # Save even the state of a stopped service: an undo that reinstalls its package would start it.
                 save(self._change_among(probe.resources))
             return outcome
         self.resources = probe.resources
@@ -253,7 +256,7 @@ class UndoByModule:
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
         finding = await self._call(remote, self._args, approved)
         if finding.contradicted:  # the host has refused the call
-            return _CHANGED
+            return _MODIFIED_SINCE
         if finding.result.get("failed"):
             return failure(finding.result)
         if self._relies_on_check_mode and (await self._call(remote, self._args)).result.get("changed"):
@@ -282,6 +285,7 @@ class UndoByModule:
         return await examine(remote, self._module, args, terms, check_mode=approved is None, blobs=self._blobs)
 
     def _loss(self) -> str:
+        """Return what the call destroys permanently, or ""."""
         removal = self._removal
         if removal.disposition is not Disposition.REMOVE:
             return ""
@@ -307,7 +311,7 @@ class UndoByModule:
         result = (await self._call(remote, self._original_args)).result
         if result.get("failed") or result.get("skipped"):
             return failure(result)
-        return _CHANGED if result.get("changed") else None
+        return _MODIFIED_SINCE if result.get("changed") else None
 
     @property
     def _relies_on_check_mode(self) -> bool:
@@ -328,15 +332,15 @@ class UndoByModule:
         target = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
         # The ledger has the resource as existing, but the host does not have it.
         if target is not None and target.before is None and removal.entry.attributes is not None:
-            return _cannot_return_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
-        # The module fails, or has skipped the trial. An undo may succeed once something else is back.
+            return _not_restorable_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
+        # The module fails, or has skipped the trial. An undo may succeed once something else is restored.
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
             # A grant has gone with its table or database. If that is wrong, the server refuses to drop the role.
             if removal.rule.only_with and not removal.returns and "does not exist" in failed.quote:
                 return RemovalAnswer(Status.GONE)
             if removal.returns or (removal.former and removal.rule.roll_back):
-                return _cannot_return_yet(failed.quote)
+                return _not_restorable_yet(failed.quote)
             return failed
         if not probe.result.get("changed"):  # the call would do nothing
             if target is not None and "side_by_side" in (target.before or ()):
@@ -349,7 +353,7 @@ class UndoByModule:
             return RemovalAnswer(Status.LEFT, "no other rule admits pyplay's SSH connection", obstacle=Obstacle.CHANGED)
         observed = target.before or {}
         former = removal.former or {}
-        # An undo is to bring the resource back, but the host has one of that name which the call would alter.
+        # An undo is to recreate the resource, but the host has one of that name which the call would alter.
         if self._is_absent and observed and removal.rule.same:
             return RemovalAnswer(Status.LEFT, "a different resource with this name now exists")
         if removal.force:
@@ -357,7 +361,7 @@ class UndoByModule:
         for name, expected in self._expected.items():
             # An attribute that is already back at its former value is no obstacle.
             if name in observed and observed[name] not in (expected, former.get(name)):
-                return _CHANGED
+                return _MODIFIED_SINCE
         return None
 
     async def _recreate_group(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
@@ -389,8 +393,8 @@ def _why_not_sendable(blob: str, path: str | None) -> str:
     return ""
 
 
-def _cannot_return_yet(quote: str) -> RemovalAnswer:
-    """Return the outcome for a resource that may come back once another one has, as a line needs its file."""
+def _not_restorable_yet(quote: str) -> RemovalAnswer:
+    """Return the outcome for a resource that can be restored only after another one, as a line after its file."""
     return RemovalAnswer(Status.LEFT, "cannot be undone", quote=quote, obstacle=Obstacle.MISSING)
 
 
@@ -410,6 +414,6 @@ def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes
 
 def _is_affected(resource: Resource) -> bool:
     """Whether a call changes `resource`. For an implied one, only a removal counts."""
-    if resource.implied:  # a user's own group does not count, since `_recreate_group` brings it back
+    if resource.implied:  # a user's own group does not count, since `_recreate_group` restores it
         return resource.change is Change.REMOVE and resource.id.kind != "group"
     return resource.changes

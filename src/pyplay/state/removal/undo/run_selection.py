@@ -1,4 +1,4 @@
-"""Find the run that `pyplay undo` is to roll back, and refuse one that it cannot."""
+"""Find the run that `pyplay undo` is to revert, and refuse one that it cannot."""
 
 from __future__ import annotations
 
@@ -36,14 +36,17 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
 
     With `skips_undos`, `last` is the newest run that is no undo.
     """
-    runs = [run for run in read_runs(ledger) if not (skips_undos and name == "last" and run.operation == "undo")]
+    runs = list(read_runs(ledger))
+    if skips_undos and name == "last":
+        runs = [run for run in runs if run.operation != "undo"]
     if name == "last" and runs:  # repeating the command finishes an undo that was cut short
         name = runs[-1].partly_undoes or name
     matching = _last_run(runs) if name == "last" else [run for run in runs if run.has_name(name)]
     if len(names := {run.stands_for for run in matching}) == 1:  # a prune stands for its apply
         run = RUN.read(ledger, names.pop())
         return run, apply_moves(run.stack, "stack", moves_since(ledger, run.name))
-    if newest := ", ".join(run.name for run in reversed((matching or _with_changes(runs))[-5:])):
+    suggested = (matching or _with_changes(runs))[-5:]
+    if newest := ", ".join(run.name for run in reversed(suggested)):
         hint = f"the most recent runs are {newest}"
     else:
         hint = "only `pyplay apply` records runs by default; check --workspace"
@@ -53,7 +56,7 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
 
 def playbooks_of_run(name: str, request: RunRequest, caller: Caller) -> list[str]:
     """Return the playbooks after which the stack of the run `name` is called. Raises AuthorError."""
-    project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that nothing is asked for twice
+    project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that no prompt appears twice
     with closing(open_ledger(project)) as ledger:
         _, stack = find_run(ledger, name)
     paths = [root_of(project.settings, request) / part for part in stack.split("+")]
@@ -65,7 +68,8 @@ def playbooks_of_run(name: str, request: RunRequest, caller: Caller) -> list[str
 
 def _last_run(runs: Sequence[RunRecord]) -> Sequence[RunRecord]:
     """Return the run that `last` stands for, if any. Before 0.5, the prune of a replacement did not name its apply."""
-    return runs[-2:-1] if len(runs) > 1 and runs[-2].replaced and runs[-1].operation == "prune" else runs[-1:]
+    ends_with_replacement = len(runs) > 1 and runs[-2].replaced and runs[-1].operation == "prune"
+    return runs[-2:-1] if ends_with_replacement else runs[-1:]
 
 
 def _with_changes(runs: Sequence[RunRecord]) -> list[RunRecord]:
@@ -86,11 +90,13 @@ def advice_to_undo_another(ledger: Ledger, run: RunRecord) -> str:
 def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
     """Yield a note if `run` has followed a run that did not finish, and whose changes this undo leaves."""
     earlier = [each for each in read_runs(ledger) if each.name < run.name and each.stack == run.stack]
-    if earlier and not earlier[-1].ended and (name := earlier[-1].records_as):
-        yield f"The previous run was interrupted. To restore what it removed, undo {name} next."
-    elif earlier and earlier[-1].unfinished and earlier[-1].may_have_changed and not earlier[-1].undone:
-        name = earlier[-1].name
-        yield f"The previous run did not finish, and its changes remain. To roll them back, undo {name} next."
+    if not earlier:
+        return
+    previous = earlier[-1]
+    if not previous.ended and previous.records_as:
+        yield f"The previous run was interrupted. To restore what it removed, undo {previous.records_as} next."
+    elif previous.unfinished and previous.may_have_changed and not previous.undone:
+        yield f"The previous run did not finish, and its changes remain. To roll them back, undo {previous.name} next."
 
 
 def unrecorded_after(ledger: Ledger, run: RunRecord, hosts: Collection[str]) -> Iterator[str]:
@@ -107,7 +113,7 @@ def unrecorded_after(ledger: Ledger, run: RunRecord, hosts: Collection[str]) -> 
 def check_own_run(project: Project, ledger: Ledger, run: RunRecord, stack: str) -> None:
     """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project or playbook."""
     settings = project.settings
-    if run.project is None:  # go by who else uses the stack in a shared ledger
+    if run.project is None:  # in a shared ledger, look for other projects that use the stack
         others = other_projects(ledger, stack, project_of(project)) if settings.ledger_url else ()
     else:
         others = [run.project] if is_other_project(settings, project.request, run.project, run.directory) else []
@@ -127,9 +133,8 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
     """
     run = RUN.read(ledger, name)
     if not run.has_records:
-        message = (
-            f"run {name} cannot be undone: it is itself {'an' if run.operation == 'undo' else 'a'} {run.operation}"
-        )
+        article = "an" if run.operation == "undo" else "a"
+        message = f"run {name} cannot be undone: it is itself {article} {run.operation}"
         hint = (
             "to get back what this run removed, apply the playbook that created it; "
             "to undo an earlier run instead, choose one from `pyplay runs applied`"

@@ -1,4 +1,4 @@
-"""What the plan of a rollback's revision does, and whether that reaches the recorded state."""
+"""Look up what the plan of a rollback's revision does to each resource, and whether that reaches its goal."""
 
 from __future__ import annotations
 
@@ -37,8 +37,8 @@ class Use(NamedTuple):
     resource: Resource
 
 
-class Planned:
-    """The steps of `plan`.
+class RevisionPlan:
+    """The steps of `plan`, by resource. A `transient` resource exists only during a run, as a drain's flag file does.
 
     Attributes:
         uses: By resource, the steps that name it, in order. Those of held calls count.
@@ -54,27 +54,35 @@ class Planned:
         for name, host in self.hosts.items():
             for position, step in enumerate(host.steps):
                 for resource in (*step.resources, *step.outlook.preview):
-                    if not resource.implied and (resource.change is not Change.READ or resource.cause in (HELD, NAMED)):
-                        key, use = key_of(name, step, resource), Use(name, position, step, resource)
-                        self.uses.setdefault(key, []).append(use)
-                        if key not in transient:
-                            self._by_file[file_of(key)].append(use)
+                    self._add(Use(name, position, step, resource))
                 if step.is_uncertain:
                     self._undecided.setdefault((name, stable_address(step.address)), position)
         self.held = {key: use for key, uses in self.uses.items() for use in uses if use.resource.cause == HELD}
 
+    def _add(self, use: Use) -> None:
+        """Note `use` if its step manages the resource by name, or would if its call were not held."""
+        resource = use.resource
+        is_only_read = resource.change is Change.READ and resource.cause not in (HELD, NAMED)
+        if resource.implied or is_only_read:
+            return
+        key = key_of(use.host, use.step, resource)
+        self.uses.setdefault(key, []).append(use)
+        if key not in self._transient:
+            self._by_file[file_of(key)].append(use)
+
     @property
-    def as_wanted(self) -> set[Key]:
+    def unchanged_resources(self) -> set[Key]:
         """The resources that need no change now."""
         unchanged = (key for key, uses in self.uses.items() if not any(use.resource.changes for use in uses))
         return set(unchanged).difference(self.held)
 
     def undecided_position(self, claim: Claim) -> int | None:
         """Return the position of the task of `claim`, or of the include around it, if its resources are unknown."""
-        positions = (
-            self._undecided.get((claim.host, stable_address(each))) for each in Address(claim.address).lineage()
-        )
-        return next((each for each in positions if each is not None), None)
+        for address in Address(claim.address).lineage():
+            position = self._undecided.get((claim.host, stable_address(address)))
+            if position is not None:
+                return position
+        return None
 
     def uses_of(self, goal: Goal) -> Sequence[Use]:
         """Return the steps that set the resource of `goal`. A file is also set by its lines, and a tree by another."""
@@ -87,10 +95,10 @@ class Planned:
         return self.uses.get(key, ())
 
     def reaches(self, goal: Goal) -> bool:
-        """Whether the tasks are left to bring the resource of `goal` back.
+        """Whether the revision's tasks reach `goal`, so that its resource need not be restored from the record.
 
-        What returns after a removal has its ID or its place only in the record, and a package manager does not go back
-        to an older version by itself.
+        They do not if the resource was removed, since only the record has its ID or its position in a file. Nor does a
+        package manager downgrade by itself.
         """
         uses = self.uses_of(goal)
         if not uses:
@@ -99,11 +107,11 @@ class Planned:
         if is_drain or goal.is_interim or not goal.is_visible:  # the record is no better
             return True
         state: dict[str, Any] | None = None if uses[0].resource.before is None else dict(uses[0].resource.before)
-        wanted = goal.state
-        if wanted is not None and (
-            state is None or state.get("type") != wanted.get("type") or goal.key.kind == "package"
-        ):
-            return False
+        target = goal.state
+        if target is not None:
+            is_recreated = state is None or state.get("type") != target.get("type")
+            if is_recreated or goal.key.kind == "package":
+                return False
         for _, _, step, resource in uses:
             if step.is_uncertain or resource.change is Change.READ or resource.id != goal.key.id:
                 return False

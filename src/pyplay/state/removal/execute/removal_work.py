@@ -38,7 +38,7 @@ class RemovalWork:
         self._store = store
         self._run = run
         self.loaded = loaded_tasks(remover.ledger, stack)
-        self._unloaded = set[str]()  # the tasks whose load was pending even before the removals
+        self._pending_before = set[str]()  # the tasks whose load was pending even before the removals
 
     def add(self, removals: Sequence[Removal]) -> Callable[[Iterable[Removal]], None]:
         """Add the work of `removals` before they are made, so that a crash cannot lose it.
@@ -49,7 +49,7 @@ class RemovalWork:
         already_loaded = self._tasks_with_new_resources(removals)
         hosts = {claim.host for removal in removals for claim in removal.claims}
         earlier = {host: self._store.other_work(host) for host in hosts}
-        self._unloaded |= tasks_to_load({each.claim.host: earlier[each.claim.host] for each in removals})
+        self._pending_before |= tasks_to_load({each.claim.host: earlier[each.claim.host] for each in removals})
         added = set(self._work_of(removals, already_loaded))
         added.difference_update((host, work) for host in earlier for work in earlier[host])
         for host, work in added:
@@ -61,8 +61,8 @@ class RemovalWork:
 
         return keep_only
 
-    def end_unloaded(self, removals: Iterable[Removal]) -> None:
-        """Clear the loads of the changes that an undo has reverted by `removals`, before anything has loaded them."""
+    def discard_unneeded_loads(self, removals: Iterable[Removal]) -> None:
+        """Drop the pending loads of the changes that `removals` have undone. No task has loaded those changes."""
         for claim in (claim for removal in removals for claim in removal.claims):
             if task_key(claim.address) not in self.loaded:
                 self._store.discard(claim.host, load_work(claim.address, claim.item, claim.shown_name))
@@ -79,8 +79,8 @@ class RemovalWork:
 
     def drop_all(self, hosts: Collection[str]) -> None:
         """Drop the pending work of `hosts` after a destroy, including handlers. Only a service to be stopped stays."""
-        if self._unloaded:  # so that an undo of the destroy makes those loads pending again
-            amend(self._remover.ledger, self._remover.project.run_id, loaded=sorted(self._unloaded))
+        if self._pending_before:  # so that an undo of the destroy makes those loads pending again
+            amend(self._remover.ledger, self._remover.project.run_id, loaded=sorted(self._pending_before))
         for host in hosts:
             for work in (*self._store.handlers(host), *self._store.other_work(host)):
                 if work.kind is not PendingKind.UNIT:
@@ -89,8 +89,8 @@ class RemovalWork:
     def _tasks_with_new_resources(self, removals: Sequence[Removal]) -> set[tuple[str, ...]]:
         """In a prune, return the tasks and loop items that have nothing but new resources once `removals` are made.
 
-        Say that a task now writes `v2.conf`, and its `v1.conf` is pruned. The task has changed in this apply, so the
-        tasks that load its changes have already run, and the removal leaves no load pending. A tree, such as an
+        For example, a task now writes `v2.conf`, and its `v1.conf` is pruned. The task has changed in this apply, so
+        the tasks that load its changes have already run, and the removal leaves no load pending. A tree, such as an
         unpacked archive, always counts as new, because a task has one release at a time.
         """
         if not (self._run and self.loaded):
