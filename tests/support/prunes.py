@@ -43,5 +43,5 @@ def check(found, expected):
     assert found.keys() == expected.keys(), found
     assert {name: text for name, text in found.items() if expected[name] not in text} == {}, found
     assert {name for name in found if found[name].startswith("remove")} == {
-        name for name in expected if expected[name] in (Reason.TASK_IS_GONE, Reason.NOT_ASKED_FOR, Reason.HOST_HAS_LEFT)
+        name for name in expected if expected[name] in (Reason.TASK_IS_GONE, Reason.NOT_DECLARED, Reason.HOST_HAS_LEFT)
     }

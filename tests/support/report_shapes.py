@@ -141,7 +141,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
         entries.values(),
         lambda: cast("Any", SimpleNamespace(settles=lambda *_: False)),
     )
-    removals = decide(entries.values(), view.ends, view.wanted, rules, with_data=False)
+    removals = decide(entries.values(), view.ends, view.planned, rules, with_data=False)
     keep_shared(removals, ["h", "alias"], ledger.entries, plan)
     in_order(removals, [("a", "b"), ("b", "a")])
     list(check_removals(removals, entries, "prune"))
@@ -165,7 +165,7 @@ def replace_tainted(ledger: Ledger, steps: Sequence[Step]) -> None:
         entries=lambda _: entries,
         orphans={"h": orphans},
         rules=rules,
-        asks=lambda _: False,
+        may_replace=lambda _: False,
         is_named=bool,
         loops=bool,
     )
