@@ -241,14 +241,12 @@ class DestroyOperation:
         # Handlers run only to fix a lockout, and not if that may be undone instead, since their work cannot be.
         fixes_lockouts = guard.choice == WARN
         handlers.keeps_pending = bool(request.only)
-        batches = self._batches(
-            with_handlers_unless_warned(removals) if fixes_lockouts and not request.only else removals
-        )
+        adds_handlers = fixes_lockouts and not request.only  # with `--only`, the removals have them already
+        batches = self._batches(with_handlers_unless_warned(removals) if adds_handlers else removals)
+        find_playbooks = (lambda: request.playbooks) if fixes_lockouts else None
         with remover.as_run(stack, "destroy", removals):
             remover.omit_unreachable(removals)
-            handlers.carry_out(
-                batches, handlers.carry_out_batch, (lambda: request.playbooks) if fixes_lockouts else None
-            )
+            handlers.carry_out(batches, handlers.carry_out_batch, find_playbooks)
             handlers.report_pending()
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")

@@ -154,17 +154,16 @@ class _AccessSearch:
         if removal is None:  # an earlier prune may have left it, or have kept it for another resource
             stays = bool(entry.ended) or all(claim.along for claim in entry.claims)
         elif removal.disposition is Disposition.KEEP:
-            stays = not (
-                removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN) or self._is_skipped_by_host_state(removal.claim)
-            )
+            is_outside_plan = removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN)
+            stays = not (is_outside_plan or self._is_skipped_by_host_state(removal.claim))
         elif removal.disposition is Disposition.RESTORE:  # the former text of /etc/sudoers is the system's own
             stays = not removal.revoked and removal.key.id.file != "/etc/sudoers"
         else:
             stays = removal.remains
+        if not stays:
+            return False
         claims = (claim for claim in entry.last_claims if claim.present)
-        is_own = stays and all(
-            claim.stack == self._basis.stack and self._remover.hosts.covers(claim) for claim in claims
-        )
+        is_own = all(claim.stack == self._basis.stack and self._remover.hosts.covers(claim) for claim in claims)
         return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
 
     def _is_skipped_by_host_state(self, claim: Claim) -> bool:
@@ -212,9 +211,8 @@ class _AccessSearch:
     def _declared_dependent(self, trial: Removal) -> str:
         """Return the name of a declared resource that needs the resource of `trial`, or ""."""
         claim = self._removals.get(trial.key, trial).new_claim or trial.claim
-        keys = [Key(trial.key.scope, *each) for each in claim.along] + [
-            each.key for each in self._dependents[trial.key]
-        ]
+        keys = [Key(trial.key.scope, *each) for each in claim.along]
+        keys += (each.key for each in self._dependents[trial.key])
         declared = [key for key in keys if key in self._declared]
         if not declared:
             return ""

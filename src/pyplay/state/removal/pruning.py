@@ -193,9 +193,8 @@ def prune_batch(
     for host in dict.fromkeys(removal.claim.host for removal in done):
         own = [each for each in done if each.claim.host == host]
         named = [each for each in own if not each.is_implied] or own
-        remover.reporter.print_line(
-            f"{_verb(remover)} on {host}: {join_names([describe(each.entry) for each in named])}."
-        )
+        names = join_names([describe(each.entry) for each in named])
+        remover.reporter.print_line(f"{_verb(remover)} on {host}: {names}.")
 
 
 def _verb(remover: Remover) -> str:

@@ -149,14 +149,14 @@ def conclude(remover: Remover, removals: Sequence[Removal], operation: str, *, r
     for heading, named in ("Not undone", left), ("Possibly not undone", unreported_actions):
         hosts: defaultdict[str, list[str]] = defaultdict(list)
         for scope, group in by_scope(named).items():
-            hosts[join_names([*dict.fromkeys(map(_name_of, group))], 20)].append(scope)
+            distinct_names = list(dict.fromkeys(map(_name_of, group)))
+            hosts[join_names(distinct_names, 20)].append(scope)
         for names, scopes in hosts.items():
             remover.reporter.print_line(f"{heading} on {join_names(scopes)}: {names}.")
     missed = len(remover.recorder.missed(removals))
     if missed or remover.recorder.totals != NOTHING or not ran_handlers:  # the handlers have their own lines
-        remover.reporter.print_line(
-            f"Done: {remover.recorder.totals}." + (f" Failed or not attempted: {missed}." if missed else "")
-        )
+        failures = f" Failed or not attempted: {missed}." if missed else ""
+        remover.reporter.print_line(f"Done: {remover.recorder.totals}.{failures}")
     is_incomplete = left or _has_undecryptable(removals)
     return remover.reporter.code or (FAILED if is_incomplete else 0)
 

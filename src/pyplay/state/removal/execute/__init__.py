@@ -2,12 +2,13 @@
 
 Suppose that a site's file is removed from `/etc/nginx/conf.d`:
 
-1. `probing` tries that in check mode, so that the user approves what will really happen.
+1. `host_selection` and `shared_resources` say whether it may be removed on this host. `probing` tries that in check
+   mode, so that the user approves what will really happen.
 2. `remover` opens the run in the ledger, and sends the machine's removals to a worker.
 3. There, `removal_calls` goes through them in order. `trust` checks who has reported the file, and `lockout` whether
    the login depends on it.
 4. `undo_module` calls pyplay's own module for a file. For a package, `undo_by_module` would call the task's module.
-5. `outcomes` and `history_steps` record the result.
+5. `removal_recorder` writes the `outcomes` to the ledger, and `removal_reporter` tells the user and `history_steps`.
 6. `removal_handlers` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
 
 `in_batches` has the scheduler repeat steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an

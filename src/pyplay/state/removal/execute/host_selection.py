@@ -93,10 +93,13 @@ class HostSelection:
     def forget_hint(self, hosts: Collection[str]) -> tuple[str, ...]:
         """Return the sentence that says what to do if one of `hosts` no longer exists, if they have records."""
         if hosts:
-            hosts = {*self._ledger.scopes(), *INTENT.names(self._ledger)}.intersection(hosts)
+            recorded = {*self._ledger.scopes(), *INTENT.names(self._ledger)}
+            hosts = recorded.intersection(hosts)
         if not hosts:
             return ()
-        name, host = (min(hosts), min(hosts)) if len(hosts) == 1 else ("a host", "HOST")
+        name, host = "a host", "HOST"
+        if len(hosts) == 1:
+            name = host = min(hosts)
         workspace = ("--workspace", self._project.request.workspace) if self._project.request.workspace else ()
         command = shlex.join(("pyplay", "ledger", "forget", *workspace, f"{host}:*"))
         return (f"If {name} no longer exists, remove its records with `{command}`.",)

@@ -126,7 +126,8 @@ class PartialRuns(Observer):
         """
         workers = self.workers()
         observer = OnHosts(observer, hosts)
-        with self._recording.recorder.observing(observer) if self._recording else nullcontext(observer) as observed:
+        recorded = self._recording.recorder.observing(observer) if self._recording else nullcontext(observer)
+        with recorded as observed:
             context = replace(workers.context, observer=observed, targeted=selects)
             if is_limited:
                 context = replace(context, options=replace(context.options, limit=HostNames(",".join(hosts))))
@@ -228,9 +229,8 @@ class PartialRuns(Observer):
         elif result.skipped and "false_condition" in result.result:
             self._remover.reporter.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
         elif not result.includes:
-            self._remover.reporter.print_line(
-                f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}."
-            )
+            verb = "Skipped" if result.skipped else "Ran"
+            self._remover.reporter.print_line(f"{verb} the handler {name} on {result.host}.")
 
 
 class OnHosts(ForwardingObserver):
@@ -266,7 +266,11 @@ class _SectionRun(ForwardingObserver):
         has_failed = (result.failed or result.unreachable) and not result.ignored
         is_shown = not (result.includes or traits_of(task.resolved_action).gathers_facts)
         if is_shown and not (has_failed or iterator.state(result.host).in_handlers):
-            verb = "Skipped" if result.skipped else "Ignored a failure of" if result.ignored else "Ran"
+            verb = "Ran"
+            if result.skipped:
+                verb = "Skipped"
+            elif result.ignored:
+                verb = "Ignored a failure of"
             self._print_line(f"{verb} the task '{task.titled(result.name or task.action)}' on {result.host}.")
         super().result_received(iterator, task, result)
 

@@ -123,9 +123,8 @@ def with_handlers(
         unnotified = tuple(name for name in removal.notifications.unnotified if name not in notified)
         return removal.with_notifications(handlers=tuple(handlers), unnotified=unnotified)
 
-    return [
-        resolved(removal) if removal.notifications.unnotified else removal for removal in with_notified_names(removals)
-    ]
+    named = with_notified_names(removals)
+    return [resolved(removal) if removal.notifications.unnotified else removal for removal in named]
 
 
 def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
@@ -212,7 +211,8 @@ class RemovalHandlers:
 
         The `earlier` handlers are already pending, and run too. Raises AuthorError.
         """
-        remover, removals, earlier = self._remover, batch.removals, earlier or {}
+        remover, removals = self._remover, batch.removals
+        earlier = earlier or {}
         keys = {removal.key for removal in removals}
         manually_reverted = [removal for removal in self.manually_reverted if removal.key in keys]
         planned = pending_of(removals, batch.rollout, earlier) if self.keeps_pending else {}
@@ -281,11 +281,14 @@ class RemovalHandlers:
         if self.keeps_pending:
             for host, keys in deferred.items():
                 self._waiting[host] |= {key: due[host][key] for key in keys}
-        to_run = {host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due}
+        to_run = {
+            host: [work for key, work in handlers.items() if key not in deferred.get(host, ())]
+            for host, handlers in due.items()
+        }
         hosts = sorted(host for host, handlers in to_run.items() if handlers)
         pending = _Notifications(self.runs, self._store, self._warn)
         for host in hosts:
-            pending.carry_over(host, to_run[host].values())
+            pending.carry_over(host, to_run[host])
         failed = self._flush(removals, pending, hosts, needs_all_plays=bool(earlier)) if hosts else set[str]()
         for host in hosts:
             self._waiting[host] |= pending.of(host)
@@ -395,7 +398,9 @@ def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -
             address = next(claim.address for claim in removal.claims if claim.host == host and name in claim.notify)
             is_rolling = rollout.is_rolling and (play == rollout.play or Address(address).is_inside(rollout.play))
             work = notification_work(name, address)
-            pending[host][work.key] = work._replace(play=name_digest(rollout.play)) if is_rolling else work
+            if is_rolling:  # if it stays pending, no earlier play may run it
+                work = work._replace(play=name_digest(rollout.play))
+            pending[host][work.key] = work
     for host, name in _removed_names(removals):
         removed[host].append(name.removesuffix(".service"))
     for host, handlers in earlier.items():

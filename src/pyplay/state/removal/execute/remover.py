@@ -142,7 +142,7 @@ class Remover:
             name: RemovalCall(self.ledger, group, self.recorder.run, check=check, diff=diff)
             for name, group in requested.items()
         }
-        if not (check or self.undoes_lockout):
+        if not (check or self.undoes_lockout):  # scan each machine before its first change
             routes = {name: [removal.claim.route for removal in group] for name, group in requested.items()}
             scanners = self.baselines.first_scanners(routes)
             calls |= {name: partial(scanner.before, calls[name]) for name, scanner in scanners.items()}
@@ -190,14 +190,16 @@ class Remover:
             self.reporter.print_line(f"The {operation} was interrupted. Some of its changes may not be in the ledger.")
             self.reporter.print_line("To finish, rerun the command. If you used a saved plan, make a new one.")
             raise
-        kept = filter(keeps_change, removals)
-        is_limited = is_partial or project.options.limit or self.hosts.unknown or self.undoes_lockout
-        leaves_changes = any(not each.is_action for each in kept)
-        is_unfinished = self.reporter.code or self.waiting_hosts or is_limited or leaves_changes
-        partly_undone = undoes if undoes and is_unfinished else None
-        amend(
-            self.ledger, run.name, ended=now(), seen={}, changed=self.recorder.change_count, partly_undoes=partly_undone
-        )
+
+        partly_undone = undoes if undoes and (is_partial or self._leaves_work(removals)) else None
+        changed = self.recorder.change_count
+        amend(self.ledger, run.name, ended=now(), seen={}, changed=changed, partly_undoes=partly_undone)
+
+    def _leaves_work(self, removals: Sequence[Removal]) -> bool:
+        """Whether a repetition of the undo that has made `removals` may still have something to do."""
+        skips_hosts = self.project.options.limit or self.hosts.unknown or self.undoes_lockout
+        keeps_resources = any(keeps_change(each) and not each.is_action for each in removals)
+        return bool(self.reporter.code or self.waiting_hosts or skips_hosts or keeps_resources)
 
     def carry_out(self, removals: Sequence[Removal]) -> None:
         """Carry out and record `removals`, within `as_run`. Raises AuthorError.
@@ -262,9 +264,8 @@ class Remover:
         answered = [removal for removal in failed if removal.key in outcomes]
         for removal in answered or failed[:1]:  # of those that were not reached, at most one is reported
             self._stopped.add(machine)
-            self.reporter.report_failure(
-                removal, outcomes.get(removal.key, RemovalAnswer(Status.FAILED, "not attempted"))
-            )
+            outcome = outcomes.get(removal.key, RemovalAnswer(Status.FAILED, "not attempted"))
+            self.reporter.report_failure(removal, outcome)
 
 
 def _tell_guard(guard: LoginGuard, machine: str, removals: Sequence[Removal], open_play: OpenPlay | None) -> None:

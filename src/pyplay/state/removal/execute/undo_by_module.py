@@ -69,10 +69,13 @@ def creating_call(
     created the resource. Without that record, the calls must agree.
     """
     places = [declaration.place_digest(call, call.get(ENVIRONMENT, {})) for call in calls]
-    is_located = not declaration.place or (place in places if place else len(set(places)) == 1)
+    is_unambiguous = place in places if place else len(set(places)) == 1
+    is_located = not declaration.place or is_unambiguous
     call = calls[places.index(place) if place in places else 0]
     identity = removal.key.identity
-    single_call = declaration.single_calls(call).get(identity.partition("#")[2] if declaration.file else identity)
+    if declaration.file:  # a part of a file has the identity `FILE#NAME`
+        identity = identity.partition("#")[2]
+    single_call = declaration.single_calls(call).get(identity)
     reason = ""
     if not is_located:
         options = (option.partition("=")[0].partition("|")[0] for option in declaration.place)
@@ -235,13 +238,7 @@ class UndoByModule:
             await self._keep_other_groups(remote, self._granted)
 
         probe = await self._call(remote, self._args)
-        outcome = self._reason_to_skip(probe, leaving)
-        # With `if_unchanged`, the resource is reverted only if its original call would change nothing now.
-        if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
-            outcome = await self._reason_if_changed(remote)
-        if outcome is not None and outcome.status is Status.GONE and self._relies_on_check_mode:
-            outcome = await self._outcome_if_gone(remote)
-        if outcome is not None:
+        if (outcome := await self._outcome_without_call(remote, probe, leaving)) is not None:
             is_there = any(each.id == self._removal.key.id and each.before for each in probe.resources)
             if outcome.status is Status.GONE and is_there and self._removal.key.kind == "service":
                 # Save even the state of a stopped service: an undo that reinstalls its package would start it.
@@ -266,6 +263,18 @@ class UndoByModule:
         warnings = self._ownership_warnings(finding.result)
         result = await self._recreate_group(remote, finding.resources)
         return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note, complaints=warnings)
+
+    async def _outcome_without_call(
+        self, remote: Remote, probe: Finding, leaving: Collection[ResourceId]
+    ) -> RemovalAnswer | None:
+        """Return the outcome if the real call is unnecessary or unsafe, or None if it is to be made."""
+        outcome = self._reason_to_skip(probe, leaving)
+        # With `if_unchanged`, the resource is reverted only if its original call would change nothing now.
+        if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
+            outcome = await self._reason_if_changed(remote)
+        if outcome is not None and outcome.status is Status.GONE and self._relies_on_check_mode:
+            return await self._outcome_if_gone(remote)
+        return outcome
 
     def _ownership_warnings(self, result: ResultView) -> tuple[str, ...]:
         """Return the host's warnings about the directories of a restored user."""

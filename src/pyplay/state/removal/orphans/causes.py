@@ -119,6 +119,7 @@ class Causes:
         return next((role for role in Address(claim.address).roles if role not in roles), "")
 
     def _play_of(self, claim: Claim) -> _PlayContents:
+        """Return what the play of `claim` has now."""
         prefixes = (Address(play.address).prefix for play in self._project.loader.plays.values())
         prefix = next(filter(claim.address.startswith, prefixes), "")  # a play that was renamed may be any
         if prefix not in self._plays:

@@ -69,7 +69,8 @@ class Experiment:
         record = self._coverage.records.of(entry, claim)
         runs = (run for run in self._runs if record and run.name <= record.run and claim.host in run.seen)
         revision = next((run.revision for run in runs), "")
-        if not revision or self._has_doubt(owners, entry, claim, None, frozenset()):
+        # Planning a revision is slow, so first look for the doubts that remain whatever it shows.
+        if not revision or self._has_doubt(owners, entry, claim, earlier=None, new_omissions=frozenset()):
             return False
         by_host, new_omissions = self._result_for(revision)
         earlier = by_host.get(claim.host)
@@ -138,11 +139,8 @@ class Experiment:
             findings = (step for step in steps if step.address in remaining.findings[evaluation])
             if is_item_skipped or any(_looks_at(step, entry.key.identity) for step in findings):
                 return True
-        tasks = (
-            task
-            for task in _tasks_with_doubt(remaining, claim, steps)
-            if not _is_other_item(task.step, entry, claim, earlier)
-        )
+        doubted = _tasks_with_doubt(remaining, claim, steps)
+        tasks = (task for task in doubted if not _is_other_item(task.step, entry, claim, earlier))
         return owners.is_among(tasks, entry, claim)
 
 
@@ -181,7 +179,8 @@ def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: Revisi
 
 def _looks_at(step: Step, identity: str) -> bool:
     """Whether `step` may have found that the resource exists, as a `stat` of it or a `find` in its directory does."""
-    words = set(re.findall(r"[^\s'\",:\[\]{}]+", str((step.arguments, step.answer)).replace("\\n", " ")))
+    text = str((step.arguments, step.answer)).replace("\\n", " ")
+    words = set(re.findall(r"[^\s'\",:\[\]{}]+", text))  # split at spaces and at the punctuation of `repr`
     directory, _, name = identity.rpartition("/")
     is_listed = not words.isdisjoint((directory, f"{directory}/")) and (step.answer is None or name in words)
     return not step.managed and (identity in words or is_listed)

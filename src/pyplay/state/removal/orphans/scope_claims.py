@@ -211,6 +211,7 @@ class ScopeClaims:
         return evidence
 
     def _is_settled(self, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether an `Experiment` has removed the doubt about `claim`."""
         key = entry.key, claim.order
         if key not in self._settled:
             self._settled[key] = self._experiment().settles(self.owners, entry, claim, set())
@@ -233,8 +234,8 @@ class ScopeClaims:
         key = entry.key, claim.stack, claim.host
         if key not in self._claimed_by_others:
             others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
-            unprotecting = (other for other in others if not other.lifecycle.get(PREVENT_DESTROY))
-            self._claimed_by_others[key] = any(other.present for other in unprotecting)
+            without_rule = (other for other in others if not other.lifecycle.get(PREVENT_DESTROY))
+            self._claimed_by_others[key] = any(other.present for other in without_rule)
         return entry.key.id in self.planned.resources or self._claimed_by_others[key]
 
     def _planned_addresses(self, host: str) -> set[str]:

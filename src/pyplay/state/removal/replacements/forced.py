@@ -133,9 +133,8 @@ class ForcedReplacements:
         staying = (claim for claim in other_claims(removal.entry, ending) if not claim.implied)
         if any(self._last_steps.get(claim.claimant, -1) < number for claim in staying):
             return f"another task also manages {name}, and would not run afterwards to recreate it"
-        comes_along = removal.is_implied and any(
-            source in removed for claim in removal.claims for source in claim.along
-        )
+        sources = (source for claim in removal.claims for source in claim.along)
+        comes_along = removal.is_implied and any(source in removed for source in sources)
         is_recreated = comes_along or self._first_steps.get(key, -1) >= number
         return "" if is_recreated else f"no later task recreates {name}"
 

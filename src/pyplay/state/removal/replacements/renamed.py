@@ -73,9 +73,8 @@ class RenamedResources:
         all_removed = removed_with([orphan.key.id for orphan in removed], removable, with_implied=True)
         removals = [orphan for name, orphan in orphans.items() if name in all_removed] + forgotten
 
-        dependents = [
-            orphan for name, orphan in orphans.items() if name not in all_removed and _needs_one_of(orphan, all_removed)
-        ]
+        remaining = (orphan for name, orphan in orphans.items() if name not in all_removed)
+        dependents = [orphan for orphan in remaining if _needs_one_of(orphan, all_removed)]
         for dependent in dependents:
             if dependent.claim.claimant not in self._step_counts:  # it has no step here that could replace it, too
                 note = f"nothing is replaced: the orphan {describe(dependent.entry)} needs the old resource"

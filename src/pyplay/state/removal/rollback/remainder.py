@@ -1,4 +1,4 @@
-"""List the changes that a rollback has not reverted, with the reasons. Any but a by-product makes it fail."""
+"""List the changes that a rollback has not reverted, with the reasons. All but by-products make it fail."""
 
 from __future__ import annotations
 
@@ -49,7 +49,8 @@ def remaining_lines(left: Iterable[Leftover]) -> list[str]:
 
 def leftover_of(goal: Goal, reason: str) -> Leftover:
     """Return the item for the resource of `goal`. A by-product came with another resource, as a user's home does."""
-    is_by_product = goal.state is None and goal.claim.implied and bool(goal.claim.along) and not goal.claim.is_of_member
+    came_along = goal.claim.implied and bool(goal.claim.along) and not goal.claim.is_of_member
+    is_by_product = goal.state is None and came_along
     return Leftover(goal.claim, _name_of(goal), reason, is_by_product)
 
 
@@ -62,7 +63,11 @@ def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Revision
 
     An `emptied` directory does not count if the revision empties it, too.
     """
-    lost = (goal for goal in emptied if all(use.resource.after for use in planned.uses.get(goal.key, ())))
+
+    def is_removed_by_revision(goal: Goal) -> bool:
+        return not all(use.resource.after for use in planned.uses.get(goal.key, ()))
+
+    lost = (goal for goal in emptied if not is_removed_by_revision(goal))
     for goal in (*goals, *lost):
         if (goal.state or {}).get("type") != "directory":
             continue
@@ -158,12 +163,13 @@ def unmet_goals(
     visible = {goal.key: _reading_claim(goal, entries) for goal in goals if goal.is_visible}
     targets = dict(_declared_targets(visible, entries, planned))
     states = read_states(remover, {target: visible[key] for key, target in targets.items()} | visible)
-    created = {goal.key.scope for goal in goals if goal.state is None and goal.key in restored}
+    scopes_with_removals = {goal.key.scope for goal in goals if goal.state is None and goal.key in restored}
     for goal in goals:
-        if goal.key not in states:
+        if goal.key not in states:  # it cannot be read
             is_met = goal.key in restored or (not goal.is_visible and _is_set_again(goal, entries, planned, run))
         elif states[goal.key] is None and goal.key in restored and goal.records[0].previous is None:
-            is_met = goal.key.scope in created or goal.state is None  # it has gone with the package that brought it
+            # It is missing after its revert. A package that was removed may have shipped it.
+            is_met = goal.key.scope in scopes_with_removals or goal.state is None
         else:
             is_met = planned.is_met(goal, states[goal.key])
         if not is_met:

@@ -1,6 +1,7 @@
 """Plan the revision of a rollback so that it reaches the recorded state, and changes nothing else.
 
-A first plan shows which goals the revision's tasks reach. The other resources are *reverted*: restored from the record,
+The goal of a resource is its recorded state before the newer runs, which are the runs that the rollback reverts. A
+first plan shows which goals the revision's tasks reach. The other resources are *reverted*: restored from the record,
 as by an undo. Those reverts take the place of the plan's orphans, and are carried out as a prune is.
 
 The tasks are probed before any revert is made, so the reverts are added to the forecast. The first plan assumes that
@@ -57,6 +58,8 @@ if TYPE_CHECKING:
     from pyplay.state.recording.controller.releases import Subject
     from pyplay.state.removal.rollback.shares import Share
 
+_NO_SLOT = Slot(number=0, position=0)
+_UNKNOWN_EFFECT = "pyplay does not know what the task changed"
 _MAX_HELD = 20
 """The most held resources that a preview names for one host."""
 
@@ -72,6 +75,24 @@ class Reverts:
         slots: When each revert is made.
         remaining: A line for all that stays of the newer runs: as planned, and after `verify` as found.
     """
+
+    # Set by `prepare`.
+    holding: Holding
+    _changes: NetChanges  # those of the newer runs
+    _goals: dict[Key, Goal]
+    _newer: NewerRuns
+    _transient: set[Key]  # the resources that an apply changes and changes back, as a drain does
+    _hosts_without_past: frozenset[str]  # those whose state before the newer runs is not recorded
+    _assumed: set[Key]  # the reverts that the first plan assumes
+
+    # Set by `added_to`, for `verify`.
+    _planned: RevisionPlan
+    _gone: set[Key]  # the resources that need no revert any more
+    _kept: dict[Key, str]  # the goals that will not be reached, each with the reason
+    _leftovers: list[remainder.Leftover]  # what else remains, whatever the apply does
+    _certain_lines: list[str]  # the same, for what is known only as a line
+    _settings: list[Removal]  # the files that show whether a described module's action is reverted
+    _named_files: set[Key]  # the files of commands that are reported already
 
     def __init__(
         self, ledger: Ledger, subject: Subject, share: Share, omitted: Collection[str], *, with_data: bool
@@ -123,12 +144,12 @@ class Reverts:
             free={*self._hosts_without_past, *self.share.free},
             removed=self._removed_since(),
             frozen=changes.superseded,
-            reverts=_by_host((goal, Address(goal.claim.address).nearest(plays)) for goal in added),
+            reverts=_reverts_by_host((goal, Address(goal.claim.address).nearest(plays)) for goal in added),
         )
         return self.holding
 
     def _rebuilt_hosts(self) -> set[str]:
-        """Return the hosts of which the ledger has nothing from before the runs. They are not emptied."""
+        """Return the hosts of which the ledger has nothing from before the newer runs. They are not emptied."""
         first = min((run.name for run in self.subject.taken_runs), default="")
         claims = (claim for entry in self._changes.entries.values() for claim in entry.claims)
         known = {claim.host for claim in claims if timed_name(claim.order / 1e6) < first}
@@ -136,7 +157,7 @@ class Reverts:
         return {goal.claim.host for goal in self._goals.values()} - known
 
     def _removed_since(self) -> set[Key]:
-        """Return the resources that the runs which stay have removed since the revision was applied."""
+        """Return the resources that other runs than the reverted ones have removed since the revision was applied."""
         runs = (run for run in read_runs(self._ledger) if run.name > self.share.target.name and run.may_have_changed)
         names = {run.stands_for for run in runs}.difference(self.subject.taken)
         goals = NetChanges(self._ledger, dict.fromkeys(names, self.subject.hosts)).goals
@@ -161,15 +182,14 @@ class Reverts:
         plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
         removals = with_actions(with_handlers(project, plays_by_host, removals))
         self.slots = slots_of(removals, self._goals, self._changes.entries, planned, schedule)
-        removals = [replace(each, rolling_play=self.slots.get(each.key, Slot(0, 0)).play) for each in removals]
+        removals = [replace(each, rolling_play=self.slots.get(each.key, _NO_SLOT).play) for each in removals]
         self._hold_for(removals)
         reverted = {key: slot.task for key, slot in self.slots.items()}
         is_as_assumed = reverted == dict.fromkeys(self._assumed, "")  # the same resources, and none at a task
         self.needs_new_plan = is_first and (not is_as_assumed or self._freezes_planned_resource())
         if not self.needs_new_plan:
-            self.holding = replace(
-                self.holding, reverts={}, as_wanted=planned.unchanged_resources, held=set(planned.held)
-            )
+            unchanged = planned.unchanged_resources
+            self.holding = replace(self.holding, reverts={}, as_wanted=unchanged, held=set(planned.held))
         return self._with_removals(plan, remover, removals, actions)
 
     def _without_unreachable_hosts(self, plan: Plan) -> Plan:
@@ -181,13 +201,9 @@ class Reverts:
         }
         self._roles = replace(self._roles, omitted=self._roles.omitted | unreachable)
         hosts = {name: host for name, host in plan.hosts.items() if name not in unreachable}
-        return replace(
-            plan,
-            hosts={
-                name: replace(host, steps=tuple(map(_without_service_state, host.steps)))
-                for name, host in hosts.items()
-            },
-        )
+        for name, host in hosts.items():
+            hosts[name] = replace(host, steps=tuple(map(_without_service_state, host.steps)))
+        return replace(plan, hosts=hosts)
 
     def _choose(self, probed: partial[list[Removal]]) -> list[Removal]:
         """Decide which resources are reverted, and return their removals. The tasks handle those that cannot be."""
@@ -211,8 +227,8 @@ class Reverts:
     def _with_whole_files(self, keys: set[Key]) -> set[Key]:
         """Return `keys` with all changes to their files. A mode is restored only together with the former content."""
         files = {file_of(key) for key in keys if key.kind == "path" or kind_of(key.kind).is_part} & self._goals.keys()
-        in_files = (key for key in self._goals if key in files or (kind_of(key.kind).is_part and file_of(key) in files))
-        return keys.union(key for key in in_files if key not in self._transient)
+        parts = {key for key in self._goals if kind_of(key.kind).is_part and file_of(key) in files}
+        return keys | ((files | parts) - self._transient)
 
     def _probed(self, remover: Remover, plan: Plan, schedule: Schedule, chosen: Collection[Key]) -> list[Removal]:
         """Return the probed removals that revert the `chosen` resources."""
@@ -239,7 +255,7 @@ class Reverts:
             roles=self._roles,
             frozen={*self.holding.frozen, *(each.key for each in final)},
             restored={each.key for each in final if each.changes},
-            reverts=_by_host((self._goals[key], slot.task or slot.play) for key, slot in self.slots.items()),
+            reverts=_reverts_by_host((self._goals[key], slot.task or slot.play) for key, slot in self.slots.items()),
         )
 
     def _freezes_planned_resource(self) -> bool:
@@ -251,37 +267,29 @@ class Reverts:
         self, plan: Plan, remover: Remover, removals: Sequence[Removal], actions: RevisionActions
     ) -> Plan:
         """Return `plan` with `removals` in the place of its orphans, and note what will remain."""
-        planned, affected = self._planned, self._roles.affected & self._planned.hosts.keys()
-        new = [each for each in self._changes.actions if each.claims[0].host in affected and not actions.has(each)]
-        dropped = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
-        dropped = list({each.claim.claimant: each for each in dropped if has_reported_change(each)}.values())
-        # A described module's action, such as ufw's log level, is a setting. Its files show whether it was restored.
-        repeated = (each for each in dropped if remover.rules.declaration(each.claim) and actions.has_task(each.claim))
-        settings = {each.claim.claimant: self._newer.files_of(each) for each in repeated}
-        self._settings = list({file.key: file for own in settings.values() for file in own}.values())
-        dropped = [each for each in dropped if not settings.get(each.claim.claimant)]
+        planned = self._planned
+        affected = self._roles.affected & planned.hosts.keys()
+        dropped = self._unreverted_actions(remover, actions, affected)
         files = remaining_files(self._ledger, self.share.target.stack, affected, removals, lambda _: False)
-        unknown = "pyplay does not know what the task changed"
         self._leftovers = [
-            *(remainder.Leftover(each.claim, f"the task '{each.claim.shown_name}'", unknown) for each in dropped),
+            *map(_leftover_of_action, dropped),
             *remainder.backups(self._goals.values(), self._ledger),
             *remainder.unrecorded(self._goals.values(), self._changes.emptied, planned),
             *remainder.lost_data(self._goals.values(), remover),
-            *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, Slot(0, 0)).task),
+            *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, _NO_SLOT).task),
         ]
         self._certain_lines = [*notes_on(files), *self._doubts(plan, remover.project)]
         self._named_files = {Key(machine, "path", file.path) for machine, file in files}
         self._named_files.update(each.key for each in self._settings)
         self._gone = {each.key for each in removals if each.gone}
         self._kept = self._reasons_to_keep(removals)
-        notes = self._note_remaining(
-            remainder.leftover_of(self._goals[key], reason) for key, reason in self._kept.items()
-        )
+        unreached = (remainder.leftover_of(self._goals[key], reason) for key, reason in self._kept.items())
+        notes = self._note_remaining(unreached)
 
         keys = {removal.key for removal in removals}.union(planned.held)
         released = (each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE)
         forgotten = (*(each for each in released if each.claim.host in affected), *self._forgotten_entries(affected))
-        reason = f"cannot be undone: {unknown}"
+        reason = f"cannot be undone: {_UNKNOWN_EFFECT}"
         shown = [
             *self._with_own_entries(removals),
             *self._newer.with_observed_files(replace(each, reason=reason) for each in dropped),
@@ -294,10 +302,25 @@ class Reverts:
             removals=tuple(shown),
             prunes=True,
             notes=(*notes, *self._held_lines()),
-            unwanted=tuple(each for each in plan.orphans.unwanted if each[0] in affected),
+            unwanted=tuple((host, order) for host, order in plan.orphans.unwanted if host in affected),
             remaining_files=tuple((machine, file.path) for machine, file in files),
         )
         return replace(plan, orphans=orphans)
+
+    def _unreverted_actions(self, remover: Remover, actions: RevisionActions, hosts: Collection[str]) -> list[Removal]:
+        """Return the actions that only the newer runs have made on `hosts`, and note the `_settings` among them."""
+        new = [each for each in self._changes.actions if each.claims[0].host in hosts and not actions.has(each)]
+        kept = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
+        by_task = {each.claim.claimant: each for each in kept if has_reported_change(each)}
+
+        # A described module's action, such as ufw's log level, is a setting. Its files show whether it was restored.
+        files_by_task = {
+            task: self._newer.files_of(action)
+            for task, action in by_task.items()
+            if remover.rules.declaration(action.claim) and actions.has_task(action.claim)
+        }
+        self._settings = list({file.key: file for files in files_by_task.values() for file in files}.values())
+        return [action for task, action in by_task.items() if not files_by_task.get(task)]
 
     def _reasons_to_keep(self, removals: Sequence[Removal]) -> dict[Key, str]:
         """Return the goals that neither `removals` nor a task will reach, each with the reason."""
@@ -344,13 +367,13 @@ class Reverts:
         return list(access_warnings(self._goals.values()))
 
     def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
-        """Yield `removals` with what the ledger says of their past. A prune checks that, and an undo restores it."""
+        """Yield `removals` with their real ledger entries. A prune checks those, and an undo restores them."""
         for removal in removals:
             own = self._changes.entries.get(removal.key, removal.entry)
             yield replace(removal, entry=replace(own, attributes=removal.entry.attributes))
 
     def _forgotten_entries(self, hosts: Collection[str]) -> Iterator[Removal]:
-        """Yield the removals that forget what only the newer runs have claimed, and what leaves nothing to revert."""
+        """Yield a `FORGET` for each resource that only the newer runs have claimed, and that needs no revert."""
         planned = self._planned
 
         def is_from_newer_run(claim: Claim) -> bool:
@@ -415,7 +438,11 @@ def run_in_order(project: Project) -> None:
             play.strategy = "linear"
 
 
-def _by_host(reverts: Iterable[tuple[Goal, str]]) -> dict[str, list[Revert]]:
+def _leftover_of_action(action: Removal) -> remainder.Leftover:
+    return remainder.Leftover(action.claim, f"the task '{action.claim.shown_name}'", _UNKNOWN_EFFECT)
+
+
+def _reverts_by_host(reverts: Iterable[tuple[Goal, str]]) -> dict[str, list[Revert]]:
     """Return the changes that restore some goals. Each goal comes with the address at which that happens."""
     by_host: defaultdict[str, list[Revert]] = defaultdict(list)
     for goal, address in reverts:

@@ -38,7 +38,7 @@ class Use(NamedTuple):
 
 
 class RevisionPlan:
-    """The steps of `plan`, by resource. A `transient` resource exists only during a run, as a drain's flag file does.
+    """The steps of `plan`, by resource. A `transient` one is changed and changed back in each run, as by a drain.
 
     Attributes:
         uses: By resource, the steps that name it, in order. Those of held calls count.
@@ -126,12 +126,14 @@ class RevisionPlan:
 
 
 def _after(state: Attributes | None, resource: Resource) -> dict[str, Any] | None:
-    """Return `state` after the step of `resource`. Its probe has not seen the changes of the steps before it."""
+    """Return `state` after the step of `resource`. Only its own changes count, since its probe saw no earlier ones."""
     before, after = resource.before or {}, resource.after
     if after is None:
         return None
-    own = {name: value for name, value in after.items() if name in (resource.wanted or ()) or before.get(name) != value}
-    return {**(after if state is None else state), **own, **dict.fromkeys(resource.unknown, _UNKNOWN)}
+    declared = resource.wanted or ()
+    own = {name: value for name, value in after.items() if name in declared or before.get(name) != value}
+    base = after if state is None else state
+    return {**base, **own, **dict.fromkeys(resource.unknown, _UNKNOWN)}
 
 
 class RevisionActions:

@@ -57,9 +57,9 @@ def _removal(records: Sequence[ChangeRecord]) -> Removal:
     """Return the removal that reverts `records`, which are the changes of one file."""
     former, last = records[0].before, records[-1].entry
     # The first claim decides the user. That user has reported the former state, so no other user writes it.
-    claims = tuple({task_of(claim): claim for record in reversed(records) for claim in record.entry.claims}.values())
+    earliest_by_task = {task_of(claim): claim for record in reversed(records) for claim in record.entry.claims}
     first_claim = records[0].entry.claims[0]
-    claims = (first_claim, *(claim for claim in claims if claim is not first_claim))
+    claims = (first_claim, *(claim for claim in earliest_by_task.values() if claim is not first_claim))
     secret = {name for record in records for name in record.entry.secret}
     if not all(record.entry.may_show_text for record in records):
         secret.discard(PLAIN_TEXT)

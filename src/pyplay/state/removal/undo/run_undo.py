@@ -350,6 +350,7 @@ class RunUndo:
         removals |= kept_by(HOST_ANSWERS, removals, self._facts)
         removals = {removal.key: removal for removal in _without_losses_in_checkouts([*removals.values()])}
         copies = (each for key, each in removals.items() if each.changes and key in self._facts.before_command)
+        # Read the originals of the copies that a command has followed, for the rule `last_copy`.
         sources = {source: each.claim for each in copies if (source := self._facts.source_of(each))}
         found = _read_through_links(read, sources, avoided=removals)
         facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]), sources=found)
@@ -457,6 +458,7 @@ def changes_among(records: Iterable[ChangeRecord]) -> list[ChangeRecord]:
 
 
 def _version_of(entry: LedgerEntry) -> tuple[object, ...]:
+    """Return what tells an entry before a removal from the same entry after it."""
     return entry.run, entry.ownership, entry.attributes is None
 
 
@@ -471,7 +473,8 @@ def _read_through_links(
     avoided: Collection[Key],
 ) -> dict[Key, Attributes | None]:
     """Read `paths`. A link stands for its target, as it does for `copy`, unless that is one of `avoided`."""
-    states, visited = dict(read(paths)), {*avoided, *paths}
+    states = dict(read(paths))
+    visited = {*avoided, *paths}
     links = ((key, LedgerEntry(key=key, attributes=state).link_target) for key, state in states.items())
     targets = {key: Key(key.scope, *target) for key, target in links if target}
     if unread := {target: paths[key] for key, target in targets.items() if target not in visited}:
