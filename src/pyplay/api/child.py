@@ -25,6 +25,7 @@ from pyplay.tasks.contract.events import Reporter
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonValue
+    from pyplay.state.plan.model.schema import PlanDocument
     from pyplay.tasks.contract.events import HostEnd, PlayStart, RunEnd, TaskStart, Warned
 
 
@@ -36,7 +37,7 @@ class _Warnings(Reporter):
         self._records = os.fdopen(descriptor, "wb")
         self._warned: set[str] = set()
 
-    def send(self, kind: str, **values: JsonValue) -> None:
+    def send(self, kind: str, **values: JsonValue | PlanDocument) -> None:
         self._records.write(dump_utf8({"kind": kind, **values}).encode(errors="replace") + b"\n")
         self._records.flush()
 

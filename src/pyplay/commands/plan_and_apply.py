@@ -31,7 +31,6 @@ from pyplay.tasks.contract.exit_codes import INTERRUPTED
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import LedgerEntry
     from pyplay.run.console import Console
@@ -39,6 +38,7 @@ if TYPE_CHECKING:
     from pyplay.run.request import Caller
     from pyplay.state.apply.controller.stale_plan import EarlyLocks
     from pyplay.state.plan.model.records import Proposal
+    from pyplay.state.plan.model.schema import PlanDocument
     from pyplay.state.plan.model.steps import Plan
     from pyplay.state.plan.snapshot.recorder import Recorder
     from pyplay.state.removal.api import Reverts
@@ -97,7 +97,7 @@ class Planned(NamedTuple):
     or is unreachable. As in a regular run, an inventory source that cannot be read is no failure.
     """
 
-    document: JsonObject
+    document: PlanDocument
     console: Console
     has_right_key: bool
     has_succeeded: bool

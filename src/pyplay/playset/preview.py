@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from pyplay.playset.project import Project
     from pyplay.playset.reconcile import Reconciled
     from pyplay.playset.rollout.state import Member
+    from pyplay.state.plan.model.schema import PlanDocument
 
 
 class Sync(TypedDict):
@@ -31,7 +32,7 @@ class Sync(TypedDict):
 
     name: str
     waits: str | None
-    plan: NotRequired[dict[str, Any]]
+    plan: NotRequired[PlanDocument]
     error: NotRequired[str]
 
 

@@ -15,8 +15,8 @@ from pyplay.state.plan.render.document import HIDDEN
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.state.plan.model.schema import PlanDocument
 
 SHARED = "playset-shared-resource"
 
@@ -28,7 +28,7 @@ class Reservations:
         self._ledger, self._lock = ledger, threading.Lock()
         self._planned: dict[Key, str] = {}
 
-    def take(self, name: str, plan: JsonObject, shared: Sequence[str], has_left: Callable[[Claim], bool]) -> set[str]:
+    def take(self, name: str, plan: PlanDocument, shared: Sequence[str], has_left: Callable[[Claim], bool]) -> set[str]:
         """Reserve the resources of a plan for the application `name`. `plan` is the plan's JSON document.
 
         Resources that match a pattern in `shared` are exempt. Raises PlaysetError if another application manages any
@@ -64,7 +64,7 @@ class Reservations:
                 yield from ((key, claim) for claim in entries[key].claims if claim.stack != name and not claim.implied)
 
 
-def planned_keys(plan: JsonObject) -> Iterator[Key]:
+def planned_keys(plan: PlanDocument) -> Iterator[Key]:
     """Yield the ledger keys of the plan's resources, except those that are implied or whose names are secret."""
     for group in plan["groups"]:
         for step in group["steps"]:

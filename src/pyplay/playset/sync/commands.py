@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.sync.children import Children
+    from pyplay.state.plan.model.schema import OrphansDocument, PlanDocument
 
 _SYNTAX = frozenset({"true", "false", "none", "True", "False", "None"})  # Jinja cannot assign to these
 
@@ -81,7 +82,7 @@ class Commands:
     log: Path
     lock: int
 
-    def plan(self, *, save: bool = False, prune: bool = False, stack: str = "") -> dict[str, Any]:
+    def plan(self, *, save: bool = False, prune: bool = False, stack: str = "") -> PlanDocument:
         """Run `pyplay plan` and return its JSON document. If `save` is true, keep the plan file for `apply`.
 
         `stack` is needed if the ledger still has the application's resources under an old name. `prune` removes
@@ -92,7 +93,7 @@ class Commands:
         args += [f"--out={self.scratch}/plan"] * save + ["--prune"] * (prune or self.playset.prune_resources)
         return self._plan(args)
 
-    def _plan(self, args: list[str]) -> dict[str, Any]:
+    def _plan(self, args: list[str]) -> PlanDocument:
         with tempfile.TemporaryFile() as out:
             code, errors = self._run([*args, *self.setup.options], self._search_paths, out=out)
             out.seek(0)
@@ -116,7 +117,7 @@ class Commands:
         args = ["destroy", "--auto-approve", self._lock_timeout_option, *self._destroy_options()]
         return self._on_hosts(args, self._search_paths)
 
-    def plan_destroy(self) -> dict[str, Any]:
+    def plan_destroy(self) -> OrphansDocument:
         """Return the JSON document of the removals that `destroy` would make."""
         return self._plan(["plan", "--destroy", "--json", *self._destroy_options()])["orphans"]
 

@@ -18,7 +18,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from functools import partial
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
@@ -30,10 +30,10 @@ from pyplay.playset.sync.store import is_released, stored_member
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.rollout.state import Rollout
+    from pyplay.state.plan.model.schema import OrphanGroup, OrphansDocument, RemovalDocument
 
 _LOCK_SECONDS = 30
 
@@ -121,9 +121,9 @@ def left_behind(ledger: Ledger, stack: str, scopes: Collection[str], hosts: Coll
     )
 
 
-def after_handover(ledger: Ledger, removals: JsonObject, heirs: Mapping[Key, str]) -> JsonObject:
+def after_handover(ledger: Ledger, removals: OrphansDocument, heirs: Mapping[Key, str]) -> OrphansDocument:
     """Return the document of a destroy's `removals` as it will be once `heirs` have taken over their resources."""
-    groups: dict[str, dict[str, Any]] = {}
+    groups: dict[str, OrphanGroup] = {}
     counts = Counter[str]()
     for group in removals["groups"]:
         for scope in group["hosts"]:
@@ -149,8 +149,17 @@ def _reasons_to_stay(ledger: Ledger, scope: str, heirs: Mapping[Key, str]) -> di
     return reasons
 
 
-def _kept_if(removal: JsonObject, reason: str | None) -> JsonObject:
+def _kept_if(removal: RemovalDocument, reason: str | None) -> RemovalDocument:
     if reason is None:
         return removal
-    names = {key: removal[key] for key in ("kind", "id", "task", "implied")}
-    return {**names, "fate": "keep", "reason": reason, "attributes": [], "before_destroy": [], "after_destroy": []}
+    return {
+        "kind": removal["kind"],
+        "id": removal["id"],
+        "task": removal["task"],
+        "implied": removal["implied"],
+        "fate": "keep",
+        "reason": reason,
+        "attributes": [],
+        "before_destroy": [],
+        "after_destroy": [],
+    }

@@ -15,7 +15,7 @@ from pyplay.report.failures import NO_LONGER_MATCHES, SEE_BELOW
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from pyplay.base.source.shapes import JsonObject
+    from pyplay.state.plan.model.schema import PlanDocument
 
 _MAX_REASON = 240
 _RECAP = re.compile(r"^(\S+) +: ok=\d+ +changed=(\d{1,9}) +unreachable=(\d{1,9}) +failed=(\d{1,9})", re.MULTILINE)
@@ -65,7 +65,7 @@ def _states_in_recap(output: str, hosts: Collection[str]) -> dict[str, str]:
     return states
 
 
-def plan_outcome(plan: JsonObject) -> JobEnd:
+def plan_outcome(plan: PlanDocument) -> JobEnd:
     """Return the outcome of planning, from the plan's document."""
     if plan.get("destroy"):
         removals = ((group["hosts"][0], each) for group in plan["orphans"]["groups"] for each in group["removals"])
@@ -81,7 +81,7 @@ def plan_outcome(plan: JsonObject) -> JobEnd:
     return JobEnd(hosts=states) if states else _failure("plan: no play of the playbook matches its hosts", states)
 
 
-def drift_outcome(plan: JsonObject) -> JobEnd:
+def drift_outcome(plan: PlanDocument) -> JobEnd:
     """Return a `DEGRADED` outcome if `plan` would change any resource.
 
     Commands and other actions run every time, so they do not count as drift.
@@ -92,7 +92,7 @@ def drift_outcome(plan: JsonObject) -> JobEnd:
     return JobEnd()
 
 
-def orphans_of(plan: JsonObject) -> tuple[str, ...]:
+def orphans_of(plan: PlanDocument) -> tuple[str, ...]:
     """Return the resources that `plan` leaves alone, but that `--prune` would remove or restore."""
     if plan["orphans"]["prunes"]:
         return ()

@@ -21,14 +21,14 @@ from pyplay.state.plan.model.overview import NO_OVERVIEW
 from pyplay.state.plan.snapshot.view import secret_variables
 
 if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.base.user_key import Key
     from pyplay.state.plan.model.records import Proposal
+    from pyplay.state.plan.model.schema import PlanDocument
 
 _WITH_DIFF = "with_diff"  # the key of the document's variant that has the text of private files
 
 
-def write_proposal(path: str, proposal: Proposal, with_diff: JsonObject, key: Key, version: str) -> None:
+def write_proposal(path: str, proposal: Proposal, with_diff: PlanDocument, key: Key, version: str) -> None:
     """Save `proposal`, and the document that `--diff` shows. `version` is the version of pyplay. Raises AuthorError."""
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
     plan = replace(proposal.plan, overview=NO_OVERVIEW)  # the document has it
@@ -64,10 +64,10 @@ def read_proposal(path: str, key: Key | None) -> Proposal:
     return replace(_decoded(path, data), fingerprint=hashlib.sha256(data).hexdigest()[:32])
 
 
-def read_document(path: str, key: Key | None, *, shows_private: bool) -> JsonObject:
+def read_document(path: str, key: Key | None, *, shows_private: bool) -> PlanDocument:
     """Return only the document of the proposal saved at `path`. Raises AuthorError."""
     (data,) = read_archive(path, key, ("document",))
-    document = dict(_decoded(path, data))
+    document = _decoded(path, data)
     with_diff = document.pop(_WITH_DIFF, document)
     return with_diff if shows_private else document
 

@@ -50,7 +50,7 @@ from pyplay.state.plan.model.steps import (
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from pyplay.base.source.shapes import JsonObject
+    from pyplay.state.plan.model.schema import PlanDocument
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,7 +66,7 @@ class Proposal:
     """
 
     plan: Plan
-    document: JsonObject
+    document: PlanDocument
     options: Mapping[str, Any]
     snapshot: Snapshot
     fingerprint: str = ""

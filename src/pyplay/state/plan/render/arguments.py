@@ -32,9 +32,10 @@ from pyplay.tasks.actions.spec import options_in
 from pyplay.tasks.actions.tables import builtin_table
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.resources.model import Resource
+    from pyplay.state.plan.model.schema import Hide
 
 
 SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
@@ -55,7 +56,7 @@ _LONG_WORD = re.compile(r"[A-Za-z0-9]{20,}")
 class ShownArguments:
     """The arguments of `step`, which has no `no_log`. `hide` masks the secrets in a value."""
 
-    def __init__(self, step: Step, hide: Callable[[Any], Any], *, is_private_file: bool = False) -> None:
+    def __init__(self, step: Step, hide: Hide, *, is_private_file: bool = False) -> None:
         self._step = step
         self._text_options = TEXT_OPTIONS if is_private_file else ()  # those that are not shown
         self._hide = hide

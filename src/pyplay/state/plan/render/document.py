@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
@@ -39,23 +39,37 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.report.secret_files import SecretFiles
     from pyplay.state.plan.model.replacements import Replacement
+    from pyplay.state.plan.model.schema import (
+        AttributeDocument,
+        DirectoryContents,
+        GroupDocument,
+        Hide,
+        LossDocument,
+        OverviewKeys,
+        PlanDocument,
+        ReplacementDocument,
+        ResourceDocument,
+        StepDocument,
+        Totals,
+    )
 
 
 FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
 HIDDEN = "(hidden by no_log)"
 NO_WAY_BACK = "the module does not support undo"
+_OMITTED = object()
 
 
 def document_of(
     plan: Plan,
-    hide: Callable[[Any], Any],
+    hide: Hide,
     diff_text: Callable[[Any], str],
     files: SecretFiles,
     *,
     shows_private: bool = False,
     brief: bool = False,
-) -> dict[str, Any]:
+) -> PlanDocument:
     """Return the document of `plan`. Hosts with the same steps are listed together as one group.
 
     `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. `files` decides what
@@ -64,44 +78,53 @@ def document_of(
     """
     private = set[int]() if shows_private else private_steps(plan)
     groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files, private), files, private, brief=brief)
-    return {
+    overview = {name: value for name, value in overview_document(plan.overview).items() if value}
+    masked_overview: OverviewKeys = mask_texts(overview, hide)
+    document: PlanDocument = {
         "format_version": FORMAT_VERSION,
         "complete": plan.is_complete and not plan.overview.unread_sources,
-        **_if_set(destroy=plan.destroys, hides_old_text=files.has_hidden),
+        "destroy": _if_set(plan.destroys),
+        "hides_old_text": _if_set(files.has_hidden),
         "has_work": plan.has_work,
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
-        **_if_set(
-            unreached=hide(list(plan.unreached)),
-            skipped_hosts=hide(plan.skipped_hosts),
-            owed=mask_texts(pending_work_document(plan.pending_work), hide),
-        ),
-        **{name: mask_texts(value, hide) for name, value in overview_document(plan.overview).items() if value},
+        "unreached": _if_set(hide(list(plan.unreached))),
+        "skipped_hosts": _if_set(hide(plan.skipped_hosts)),
+        "owed": _if_set(mask_texts(pending_work_document(plan.pending_work), hide)),
+        **masked_overview,
         "orphans": orphans_document(plan.orphans, hide, diff_text, shows_private=shows_private),
         "groups": groups,
     }
+    return _without_omitted(document)
 
 
-def _if_set(**keys: Any) -> dict[str, Any]:
-    """Return the optional `keys` of a document, without those that are empty or false."""
-    return {name: value for name, value in keys.items() if value}
+def _if_set[T](value: T | None) -> T:
+    """Return the value of an optional key. If it is empty or false, `_without_omitted` will drop the key.
+
+    An object can thus be written as one literal, which fixes the order of its keys and is type-checked.
+    """
+    return cast("T", value or _OMITTED)
+
+
+def _without_omitted[T: Mapping[str, object]](document: T) -> T:
+    return cast("T", {key: value for key, value in document.items() if value is not _OMITTED})
 
 
 def _host_groups(
     plan: Plan,
-    hide: Callable[[Any], Any],
+    hide: Hide,
     diffs: Mapping[int, str],
     files: SecretFiles,
     private: Collection[int],
     *,
     brief: bool,
-) -> list[dict[str, Any]]:
+) -> list[GroupDocument]:
     """Return a group for each set of hosts whose steps look the same."""
     # Steps with equal JSON get the same number. Hosts are then grouped by their numbers, which are quick to compare.
     number_by_json: dict[str, int] = {}
-    json_by_step: dict[int, dict[str, Any]] = {}  # by the identity of the step
+    json_by_step: dict[int, StepDocument] = {}  # by the identity of the step
     number_by_step: dict[int, int] = {}
-    groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
+    groups: dict[tuple[HostStatus, tuple[int, ...]], GroupDocument] = {}
     unreached = set(plan.unreached)
     for name, host in plan.hosts.items():
         if name in unreached and not host.steps:
@@ -119,7 +142,7 @@ def _host_groups(
                     is_private_file=id(step) in private,
                 )
                 if step.counts_as_work and (concurrency := plan.overview.restarts.get(stable_address(step.address))):
-                    as_json["concurrency"] = concurrency._asdict()
+                    as_json["concurrency"] = {"at_once": concurrency.at_once, "hosts": concurrency.hosts}
                 json_by_step[id(step)] = as_json
                 number_by_step[id(step)] = number_by_json.setdefault(repr(as_json), len(number_by_json))
         step_numbers = [number_by_step[id(step)] for step in listed]
@@ -136,8 +159,8 @@ def _is_idle(step: Step) -> bool:
 
 
 def _step(
-    step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool, is_private_file: bool
-) -> dict[str, Any]:
+    step: Step, hide: Hide, diff: str, files: SecretFiles, *, has_ledger: bool, is_private_file: bool
+) -> StepDocument:
     """Return the JSON object for `step`."""
     files.recognize_keys([step.arguments, step.shown.arguments, step.shown.keywords])
     arguments = ShownArguments(step, hide, is_private_file=is_private_file)
@@ -153,8 +176,11 @@ def _step(
         hides_text=is_private_file or _has_hidden_digest(step, hide),
     )
 
-    def describe_change(resource: Resource) -> dict[str, Any]:
-        return describe(resource) | ({"change": Change.NONE.value} if _may_stay(step, resource) else {})
+    def describe_change(resource: Resource) -> ResourceDocument:
+        described = describe(resource)
+        if _may_stay(step, resource):
+            described["change"] = "none"
+        return described
 
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
@@ -165,36 +191,51 @@ def _step(
         for resource in call.resources
         if resource.id.kind == "path" and resource.change is Change.REMOVE
     ]
-    preview = list(map(describe_change, step.outlook.preview))
-    condition = {}
-    if step.undecided.condition:
-        condition = {"condition": HIDDEN if step.private else hide(step.undecided.condition)}
-    return {
+    outlook = step.outlook
+    preview = list(map(describe_change, outlook.preview))
+    is_certain = step.settled and not step.harmless
+
+    def public(text: str) -> str:
+        return HIDDEN if step.private and text else hide(text)
+
+    document: StepDocument = {
         "address": hide(step.address + step.key),
         "task": hide(step.title or step.name),
         "place": step.place,
-        **_if_set(private=step.private, item=step.keywords.is_private_item and step.item + 1),
+        "private": _if_set(step.private),
+        "item": _if_set(step.item + 1 if step.keywords.is_private_item else None),
         "module": step.action.removeprefix(HANDED_OVER_PREFIX),
         "subject": HIDDEN if step.private else arguments.subject(),
-        **_if_set(role=hide(_role(step)), arguments=None if step.private else arguments.others(with_text=with_text)),
+        "role": _if_set(hide(_role(step))),
+        "arguments": _if_set(None if step.private else arguments.others(with_text=with_text)),
         "scope": hide(step.scope),
         "verdict": step.verdict.value,
         "settled": step.settled,
-        "reason": HIDDEN if step.private and step.reason else hide(step.reason),
-        **condition,
+        "reason": public(step.reason),
+        "condition": _if_set(step.undecided.condition and public(step.undecided.condition)),
         "decided_by": hide(step.undecided.decided_by),
         "harmless": step.harmless,
         "handler": step.keywords.handler,
         "open_ended": step.open_ended,
         "new": step.is_new,
-        **_if_set(standing=step.standing, on_device=step.on_device),
+        "standing": _if_set(step.standing),
+        "on_device": _if_set(step.on_device),
         "resources": list(map(describe_change, resources)),
-        **_if_set(may_remove=may_remove, preview=preview, uncompared=_has_uncompared_files(step)),
-        **_if_set(may_write=step.may_write, irreversible=step.irreversible and has_ledger),
-        **_expectation(step, hide),
+        "may_remove": _if_set(may_remove),
+        "preview": _if_set(preview),
+        "uncompared": _if_set(_has_uncompared_files(step)),
+        "may_write": _if_set(step.may_write),
+        "irreversible": _if_set(step.irreversible and has_ledger),
+        "expected": _if_set(outlook.expected.value if outlook.expected and not is_certain else None),
+        "assumed": _if_set(outlook.assumed),
+        "quiet": _if_set(step.is_only_counted),
+        "follows": _if_set(outlook.follows and hide(outlook.follows)),
+        "removes": _if_set(outlook.removes),
+        "declaration": _if_set(outlook.declaration and hide(outlook.declaration)),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": hide(counted(diff, syntax_of_step(step))) if is_private_file else diff,
     }
+    return _without_omitted(document)
 
 
 def _may_stay(step: Step, resource: Resource) -> bool:
@@ -212,7 +253,7 @@ def _may_be_empty(diff: Mapping[str, Any]) -> bool:
     return not (isinstance(before, str) and isinstance(after, str)) or may_become(after, before)
 
 
-def _has_hidden_digest(step: Step, hide: Callable[[Any], Any]) -> bool:
+def _has_hidden_digest(step: Step, hide: Hide) -> bool:
     """Whether a resource of `step` is named by the digest of a text that may not be shown."""
     calls = (*step.calls, *step.undecided.probes)
     resources = (*step.outlook.preview, *(resource for call in calls for resource in call.resources))
@@ -247,22 +288,9 @@ def _has_uncompared_files(step: Step) -> bool:
     return is_unexamined and (traits.whole_file or traits.edits_file)
 
 
-def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
-    """Return the keys that say what `step` does if the host stays as it is now. Empty ones are left out."""
-    is_certain = step.settled and not step.harmless
-    return _if_set(
-        expected=step.outlook.expected.value if step.outlook.expected and not is_certain else None,
-        assumed=step.outlook.assumed,
-        quiet=step.is_only_counted,
-        follows=step.outlook.follows and hide(step.outlook.follows),
-        removes=step.outlook.removes,
-        declaration=step.outlook.declaration and hide(step.outlook.declaration),
-    )
-
-
 def _diff_texts(
     plan: Plan,
-    hide: Callable[[Any], Any],
+    hide: Hide,
     diff_text: Callable[[Any], str],
     files: SecretFiles,
     private: Collection[int],
@@ -297,7 +325,7 @@ def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:
     return [diff for diff in step.diffs if not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)]
 
 
-def _replacement(replacement: Replacement, hide: Callable[[Any], Any], *, private: bool) -> dict[str, Any]:
+def _replacement(replacement: Replacement, hide: Hide, *, private: bool) -> ReplacementDocument:
     return {
         "sure": replacement.sure,
         "removes_first": replacement.removes_first,
@@ -310,18 +338,18 @@ def _resource(
     resource: Resource,
     arguments: ShownArguments,
     files: SecretFiles,
-    hide: Callable[[Any], Any] | None,
+    hide: Hide | None,
     *,
     has_ledger: bool,
     lacks_undo: bool,
     hides_text: bool,
-) -> dict[str, Any]:
+) -> ResourceDocument:
     """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values.
 
     `lacks_undo` says that its module cannot revert what the step does. `hides_text` says that the step's text is not
     shown in full.
     """
-    described: dict[str, Any] = {
+    described: ResourceDocument = {
         "kind": resource.id.kind,
         "id": HIDDEN,
         "endpoint": "",
@@ -335,7 +363,8 @@ def _resource(
     exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         described["loss"] = _loss(resource, has_ledger=has_ledger)
-        described |= _if_set(irreversible=described["loss"]["undoable"] and resource.kept.get("loss"))
+        if described["loss"]["undoable"] and resource.kept.get("loss"):
+            described["irreversible"] = resource.kept["loss"]
     elif (exists_now or "loss" in resource.kept) and has_ledger and (reason := why_irreversible(resource)):
         described["irreversible"] = reason
     elif has_ledger and lacks_undo and resource.changes:
@@ -346,12 +375,12 @@ def _resource(
     identity = resource.id.identity
     if hides_text or SECRET_TEXT in resource.secret:
         identity = resource.id.without_digest
-    return described | {"id": hide(identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
+    return {**described, "id": hide(identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 
 
 def _changing_attributes(
-    resource: Resource, requested: ModuleOptions, files: SecretFiles, hide: Callable[[Any], Any]
-) -> list[dict[str, Any]]:
+    resource: Resource, requested: ModuleOptions, files: SecretFiles, hide: Hide
+) -> list[AttributeDocument]:
     """Describe the attributes that change or may.
 
     Those in `resource.moving` get whatever is the newest value, as a package's version does with `state: latest`.
@@ -362,29 +391,33 @@ def _changing_attributes(
     unknown = set(resource.unknown)
     moving = set(resource.moving)
     names = [name for name in after if before.get(name) != after[name] or name in moving]
-    return [
+    attributes: list[AttributeDocument] = [
         {
             "name": hide(name),
             "before": None if name in DIGESTS else hide(old.get(name)),  # short secrets can be guessed from digests
             "after": None if name in DIGESTS else hide(after.get(name)),
             "unknown": name in unknown,
             "moving": name in moving,
-            **_if_set(requested=requested.get(name)),
+            "requested": _if_set(requested.get(name)),
         }
         for name in dict.fromkeys((*names, *resource.unknown))
         if name != FILE_CONTENT
     ]
+    return list(map(_without_omitted, attributes))
 
 
-def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
+def _loss(path: Resource, *, has_ledger: bool) -> LossDocument:
     """Describe what goes when `path` is removed or overwritten. `pyplay undo` restores a link, and saved content."""
     kind = (path.before or {}).get("type")
     contents = path.contents or {}  # of a directory
-    counts = {name: contents[name] for name in (*COUNTS, "complete") if name in contents}
+    counts: DirectoryContents = {}
+    for name in (*COUNTS, "complete"):
+        if name in contents:
+            counts[name] = contents[name]
     return {"type": kind, "undoable": has_ledger and is_saved(path), "contents": counts or None}
 
 
-def _totals(host: HostPlan) -> dict[str, int]:
+def _totals(host: HostPlan) -> Totals:
     """Count what an apply would do on `host`. It skips a host that could not be planned."""
     if host.status is not HostStatus.PLANNED:
         return dict.fromkeys(TOTALS, 0)

@@ -16,7 +16,8 @@ from pyplay.report.shown import join_names
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
+    from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
+
 
 _EDITS = ("part", "ini_option", "sysctl")  # the kinds of resource whose diff says all that their names do
 _HUNK = re.compile(r"@@ -(\d+)(?:,(\d+))? \+\d+(?:,\d+)? @@")
@@ -37,9 +38,9 @@ class _Patch(NamedTuple):
     added: dict[int, list[str]]
 
 
-def joined_edits(steps: Sequence[JsonObject]) -> list[JsonObject]:
+def joined_edits(steps: Sequence[StepDocument]) -> list[StepDocument]:
     """Return `steps`, with one step in place of the edits of each file. It stands where the first edit does."""
-    joined: list[JsonObject | _EditedFile] = []
+    joined: list[StepDocument | _EditedFile] = []
     open_files: dict[tuple[str, str], _EditedFile] = {}  # by machine and path: those that may take further edits
     for step in steps:
         path = _edited_path(step)
@@ -56,12 +57,12 @@ def joined_edits(steps: Sequence[JsonObject]) -> list[JsonObject]:
     return [each.as_step() if isinstance(each, _EditedFile) else each for each in joined]
 
 
-def _changing(step: JsonObject) -> list[JsonObject]:
+def _changing(step: StepDocument) -> list[ResourceDocument]:
     resources = step.get("preview", ()) if step["verdict"] == "undecided" else step["resources"]
     return [resource for resource in resources if resource["change"] != "none"]
 
 
-def _edited_path(step: JsonObject) -> str:
+def _edited_path(step: StepDocument) -> str:
     """Return the file of which `step` changes a part, and which it may create. Return "" if it does anything else."""
     if step["verdict"] not in ("change", "undecided") or step["replacement"] or step.get("private"):
         return ""
@@ -107,16 +108,16 @@ def _patch_of(diff: str) -> _Patch | None:
 class _EditedFile:
     """The edits of the file `path` that share a paragraph, beginning with the step `first`."""
 
-    def __init__(self, path: str, first: JsonObject) -> None:
+    def __init__(self, path: str, first: StepDocument) -> None:
         self._path = path
-        self._steps: list[JsonObject] = []
+        self._steps: list[StepDocument] = []
         # The patches of all those steps together. See `_Patch`.
         self._old: dict[int, str] = {}
         self._deleted = set[int]()
         self._added: defaultdict[int, list[list[str]]] = defaultdict(list)  # the new lines of each edit
         self.try_to_add(first)
 
-    def try_to_add(self, step: JsonObject) -> bool:
+    def try_to_add(self, step: StepDocument) -> bool:
         """Add the edit `step` and return True, if it is as certain as the others and does not touch their lines."""
         if self._steps and _certainty(step) != _certainty(self._steps[0]):
             return False
@@ -127,7 +128,7 @@ class _EditedFile:
         self._steps.append(step)
         self._old |= patch.old
         self._deleted |= patch.deleted
-        arguments: JsonObject = step.get("arguments", {})
+        arguments = step.get("arguments", {})
         goes_first = arguments.get("insertbefore") == "BOF" or arguments.get("insertafter", "EOF") != "EOF"
         for number, lines in patch.added.items():
             self._add(self._added[number], lines, goes_first=goes_first and number + 1 in patch.old)
@@ -145,14 +146,17 @@ class _EditedFile:
                 return
         blocks.insert(0 if goes_first else len(blocks), lines)
 
-    def as_step(self) -> JsonObject:
+    def as_step(self) -> StepDocument:
         """Return the step that stands for all edits. Those without a diff give their arguments as `edits`."""
         first = self._steps[0]
         if len(self._steps) == 1:
             return first
         created = (each for step in self._steps for each in _changing(step) if each["kind"] == "path")
-        updated: JsonObject = {"kind": "path", "id": self._path, "change": "update", "attributes": []}
-        resource = {"endpoint": "", "cause": "", "implied": False, **next(created, updated)}
+        updated: ResourceDocument = {
+            "kind": "path", "id": self._path, "endpoint": "", "change": "update",
+            "cause": "", "implied": False, "attributes": [],
+        }  # fmt: skip
+        resource = next(created, updated)
         with_diff = [step.get("arguments", {}) for step in self._steps if step["diff"]]
         pairs = [pair for arguments in with_diff for pair in arguments.items()]
         return {
@@ -162,9 +166,9 @@ class _EditedFile:
             "resources": [resource],
             "preview": [resource],
             "arguments": {name: value for name, value in pairs if not name.startswith("insert")},
-            "edits": [step["arguments"] for step in self._steps if not step["diff"]],
+            "edits": [step.get("arguments", {}) for step in self._steps if not step["diff"]],
             "diff": "".join(self._diff_lines()),
-            "rechecked": sum(step["rechecked"] for step in self._steps),
+            "rechecked": sum(step.get("rechecked", 0) for step in self._steps),
         }
 
     def _diff_lines(self) -> Iterator[str]:
@@ -198,7 +202,7 @@ class _EditedFile:
         return hunks
 
 
-def _certainty(step: JsonObject) -> tuple[object, ...]:
+def _certainty(step: StepDocument) -> tuple[object, ...]:
     """Return a value that is equal for edits which run under the same circumstances, and so may share a title."""
     if step["verdict"] != "undecided":
         return (step["handler"],)

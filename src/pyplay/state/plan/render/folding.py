@@ -22,7 +22,8 @@ from pyplay.state.plan.render.access_lines import controls_access
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
+    from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
+
 
 MAX_UNFOLDED = 10
 _FILE_HEADER = re.compile(r"^(?=--- before.*\n\+\+\+ after)", re.MULTILINE)
@@ -32,16 +33,16 @@ _NEW_FILE = re.compile(r"--- before\n")
 class _SplitStep(NamedTuple):
     """A step, taken apart by resource."""
 
-    step: JsonObject
-    resources: list[tuple[str, JsonObject]]  # pairs of a `_similarity_key` and a resource
+    step: StepDocument
+    resources: list[tuple[str, ResourceDocument]]  # pairs of a `_similarity_key` and a resource
     diffs: Mapping[str, Sequence[str]]  # by the id of the resource
 
 
-def folded(steps: Sequence[JsonObject]) -> Iterator[JsonObject]:
+def folded(steps: Sequence[StepDocument]) -> Iterator[StepDocument]:
     """Yield `steps`, with one resource or step in place of each large set of similar ones."""
     for _, steps_of_task in groupby(steps, lambda step: (step["place"], step["task"], step["scope"])):
         split_steps = list(map(_split, steps_of_task))
-        similar: defaultdict[str, list[JsonObject]] = defaultdict(list)
+        similar: defaultdict[str, list[ResourceDocument]] = defaultdict(list)
         for split in split_steps:
             for key, resource in split.resources:
                 similar[key].append(resource)
@@ -50,13 +51,13 @@ def folded(steps: Sequence[JsonObject]) -> Iterator[JsonObject]:
         yield from _without_repeated_errors([step for step in folded_steps if step])
 
 
-def _split(step: JsonObject) -> _SplitStep:
+def _split(step: StepDocument) -> _SplitStep:
     diffs = _diffs_by_resource(step)
     resources = [(_similarity_key(step, resource, diffs), resource) for resource in step["resources"]]
     return _SplitStep(step, resources, diffs)
 
 
-def _diffs_by_resource(step: JsonObject) -> dict[str, list[str]]:
+def _diffs_by_resource(step: StepDocument) -> dict[str, list[str]]:
     """Split the diff of `step` by file. The diffs of new files, and of unknown ones, are under the key ""."""
     ids = [resource["id"] for resource in step["resources"] if not resource["implied"]]
     known_ids = set(ids)
@@ -69,7 +70,7 @@ def _diffs_by_resource(step: JsonObject) -> dict[str, list[str]]:
     return dict(diffs)
 
 
-def _similarity_key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, Sequence[str]]) -> str:
+def _similarity_key(step: StepDocument, resource: ResourceDocument, diffs: Mapping[str, Sequence[str]]) -> str:
     """Return a text that is equal for similar resources, or "" if `resource` must be listed."""
     change = resource["change"]
     if step["verdict"] not in ("none", "change") or step["replacement"] or change not in ("none", "create", "update"):
@@ -88,7 +89,7 @@ def _similarity_key(step: JsonObject, resource: JsonObject, diffs: Mapping[str, 
     return json.dumps([*same, step["settled"], bodies, arguments])
 
 
-def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> JsonObject | None:
+def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[ResourceDocument]]) -> StepDocument | None:
     """Return the step without the resources that another one stands for, or None if none is left.
 
     The first resource of each of the `large_sets` stands for all. The content of folded new files is not shown.
@@ -96,7 +97,7 @@ def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> 
     folded_resources = [resource for key, resource in split.resources if key in large_sets]
     if not folded_resources:
         return split.step
-    resources: list[JsonObject] = []
+    resources: list[ResourceDocument] = []
     diffs: list[str] = []
     for key, resource in split.resources:
         if key not in large_sets:
@@ -113,17 +114,17 @@ def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> 
     for text in split.diffs.get("", ()):
         if not (folds_new_files and _NEW_FILE.match(text)):
             diffs.append(text)
-    arguments: JsonObject = {} if folds_new_files else split.step.get("arguments", {})  # each has its own source
+    arguments = {} if folds_new_files else split.step.get("arguments", {})  # each has its own source
     return {**split.step, "resources": resources, "arguments": arguments, "diff": "".join(diffs)}
 
 
-def _common_name(resources: Sequence[JsonObject]) -> str:
+def _common_name(resources: Sequence[ResourceDocument]) -> str:
     prefix = reduce(common_start, (resource["id"] for resource in resources))
     directory = prefix[: prefix.rfind("/") + 1]
     return f"{directory}… ({len(resources):,} similar; -v lists them)"
 
 
-def _without_repeated_errors(steps: Sequence[JsonObject]) -> Iterator[JsonObject]:
+def _without_repeated_errors(steps: Sequence[StepDocument]) -> Iterator[StepDocument]:
     """Yield the steps of one task. If many of its items have errors that are tolerated, the first stands for all."""
     errors = [step for step in steps if step["verdict"] == "tolerated"]
     for step in steps:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -12,13 +12,14 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.language.inventory.model import Inventory
     from pyplay.report.output import Output
+    from pyplay.state.plan.model.schema import HostGroupsKey
 
 _MAX_LISTED = 3  # so many hosts are simply listed
 _MAX_RANGES = 8
 _NUMBER = re.compile(r"([0-9]{1,18})")
 
 
-def host_groups(hosts: Iterable[str], inventory: Inventory, mask: Callable[[str], str]) -> dict[str, Any]:
+def host_groups(hosts: Iterable[str], inventory: Inventory, mask: Callable[[str], str]) -> HostGroupsKey:
     """Return the key `host_groups` of a document: the larger inventory groups that consist only of `hosts`.
 
     Return an empty dict if there are none.

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
+    from pyplay.state.plan.model.schema import PlanDocument
 
 MAX_BYTES = 60_000
 """The size of the output. GitHub accepts 65,536 characters in a comment, and a CI job may add a few lines."""
@@ -32,7 +33,7 @@ _MAX_LINE = 500
 _BLOCK_OVERHEAD = 200  # bytes for a block's tags and its remark about omitted lines
 
 
-def write_plan(document: JsonObject, output: Output) -> None:
+def write_plan(document: PlanDocument, output: Output) -> None:
     """Write the document of a plan."""
 
     def write_as_text(plain: Output) -> list[str]:

@@ -10,7 +10,7 @@ For example:
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.report.shown import one_line
 from pyplay.state.plan.render.host_names import HostNames
@@ -18,16 +18,22 @@ from pyplay.state.plan.render.host_names import HostNames
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
     from pyplay.scheduler.rollout import Rollout
     from pyplay.state.plan.model.overview import Overview, PlannedPlay
+    from pyplay.state.plan.model.schema import (
+        ConcurrencyDocument,
+        OverviewKeys,
+        PlanDocument,
+        RolloutDocument,
+        RolloutKeywords,
+    )
 
 _MAX_BATCHES = 4  # that are named without -v
 _MAX_CHANGES = 12
 
 
-def overview_document(overview: Overview) -> dict[str, Any]:
+def overview_document(overview: Overview) -> OverviewKeys:
     """Return the keys of a plan's document that describe `overview`. Secrets are not masked yet."""
     hosts_by_action = defaultdict[tuple[str, str], dict[str, None]](dict)
     for task, host, delegate in overview.dropped_actions:
@@ -47,9 +53,9 @@ def overview_document(overview: Overview) -> dict[str, Any]:
     }
 
 
-def _play_document(play: PlannedPlay) -> dict[str, Any]:
+def _play_document(play: PlannedPlay) -> RolloutDocument:
     batches = ([str.__str__(host) for host in batch if host not in play.skipped] for batch in play.rollout.batches())
-    document = {
+    document: RolloutDocument = {
         "play": play.name,
         "address": play.rollout.play,
         "has_work": play.has_work,
@@ -61,7 +67,7 @@ def _play_document(play: PlannedPlay) -> dict[str, Any]:
     return document
 
 
-def _keywords(rollout: Rollout) -> dict[str, Any]:
+def _keywords(rollout: Rollout) -> RolloutKeywords:
     return {
         "serial": list(rollout.serial or map(str, rollout.sizes)),
         "max_fail_percentage": rollout.max_fail_percentage,
@@ -73,7 +79,7 @@ def _has_changed(play: PlannedPlay) -> bool:
     return play.previous is not None and _keywords(play.previous) != _keywords(play.rollout)
 
 
-def overview_lines(document: JsonObject, output: Output) -> list[str]:
+def overview_lines(document: PlanDocument, output: Output) -> list[str]:
     """Return the lines with which the plan of `document` begins."""
     names = HostNames(document, output)
     lines = [
@@ -85,8 +91,8 @@ def overview_lines(document: JsonObject, output: Output) -> list[str]:
         changes[_MAX_CHANGES:] = [f"{len(changes) - _MAX_CHANGES} more changes; -v lists them."]
     if changes:
         lines += ["Changed since the last apply:", *(f"  {line}" for line in changes)]
-    if document.get("skipped_hosts") and document["has_work"]:
-        lines.append(f"Skipped as unchanged: {names.of(document['skipped_hosts'])}.")
+    if (skipped := document.get("skipped_hosts")) and document["has_work"]:
+        lines.append(f"Skipped as unchanged: {names.of(skipped)}.")
     unskipped = defaultdict[str, list[str]](list)
     for each in document.get("unskipped_hosts", ()):
         unskipped[each["reason"]].append(each["host"])
@@ -98,7 +104,7 @@ def overview_lines(document: JsonObject, output: Output) -> list[str]:
     return list(map(one_line, lines))
 
 
-def _change_lines(document: JsonObject, names: HostNames) -> Iterator[str]:
+def _change_lines(document: PlanDocument, names: HostNames) -> Iterator[str]:
     for play in document.get("rollouts", ()):
         if (previous := play.get("previous")) is None:
             continue
@@ -115,8 +121,8 @@ def _change_lines(document: JsonObject, names: HostNames) -> Iterator[str]:
         yield f"'{action['task']}' no longer runs on {delegate}{names.of(action['hosts'])}."
 
 
-def _serial_text(keywords: JsonObject) -> str:
-    serial: list[str] = keywords["serial"]
+def _serial_text(keywords: RolloutKeywords) -> str:
+    serial = keywords["serial"]
     if not serial:
         return "on all hosts at once"
     if serial == ["1"]:
@@ -124,7 +130,7 @@ def _serial_text(keywords: JsonObject) -> str:
     return f"in batches of {', then '.join('all' if size == '0' else size for size in serial)} hosts"
 
 
-def _limit_text(keywords: JsonObject) -> str:
+def _limit_text(keywords: RolloutKeywords) -> str:
     percentage = keywords["max_fail_percentage"]
     if keywords["any_errors_fatal"] or percentage == 0 or keywords["serial"] == ["1"]:
         return "if any host fails"
@@ -142,7 +148,7 @@ def _batches_text(batches: list[list[str]], names: HostNames, *, is_brief: bool)
     return f"{len(batches)} batches: {'; '.join(shown)}"
 
 
-def concurrency_text(concurrency: JsonObject) -> str:
+def concurrency_text(concurrency: ConcurrencyDocument) -> str:
     """Say how many hosts restart at the same time."""
     if concurrency["at_once"] == 1:
         return "one host at a time"

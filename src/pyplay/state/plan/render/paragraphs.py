@@ -12,12 +12,7 @@ and joins what a reader does not need. It goes by these keys of a step:
 - `quiet`: it is expected to change nothing, although that is not certain, like a correct file after a command.
 - `standing`: it is just as in the last apply.
 
-`docs/reference/plan-format.md` describes the document's keys. Other modules of `render` add these on the way:
-
-- `rechecked`: how many of the resources that are left out are uncertain because of the step (`quiet_steps`).
-- `is_said_to_run`: the line above its group says already that it is expected to run.
-- `tasks`, `edits`: for edits that share a paragraph, their tasks, and the arguments of those without a diff
-  (`file_edits`).
+`docs/reference/plan-format.md` describes the document's keys, and `model.schema` those that are added for the text.
 
 Several undecided steps in a row may share a condition, as the tasks of a block with `when` do. The text says it once,
 above them: `the next 3 entries run only when: check.rc == 0`.
@@ -55,8 +50,14 @@ from pyplay.state.plan.render.resource_text import described, format_loss, forma
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
+    from pyplay.state.plan.model.schema import (
+        Arguments,
+        GroupDocument,
+        ReplacementDocument,
+        ResourceDocument,
+        StepDocument,
+    )
 
 
 SIGNS = {
@@ -99,9 +100,9 @@ class Paragraphs:
         self._given_reasons = set[str]()  # the reasons that an earlier paragraph has given
         self._details: dict[Line, list[Line]] = {}  # by title, the details of the last paragraph with that title
 
-    def of_group(self, group: JsonObject) -> Iterator[Line]:
+    def of_group(self, group: GroupDocument) -> Iterator[Line]:
         """Yield the paragraphs of `group`. If its hosts were not planned to the end, show what stopped them."""
-        steps: list[JsonObject] = list(group["steps"])
+        steps = list(group["steps"])
         # Only the last failure can have stopped the host. The host went on after the others, so they were tolerated.
         failures = [position for position, step in enumerate(steps) if step["verdict"] == "failure"]
         is_planned = group["status"] == "planned"
@@ -122,14 +123,14 @@ class Paragraphs:
 
     # -- which steps get a paragraph --------------------------------------------------------------------------------
 
-    def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[Line]:
+    def _steps_lines(self, steps: Sequence[StepDocument]) -> Iterator[Line]:
         if self._is_brief:
             yield from self._brief_lines(steps)
         else:
             for step in steps:
                 yield from self._step_lines(step)
 
-    def _brief_lines(self, steps: Sequence[JsonObject]) -> Iterator[Line]:
+    def _brief_lines(self, steps: Sequence[StepDocument]) -> Iterator[Line]:
         """Yield the paragraphs without -v. Standing steps, and those expected to do nothing, are only counted."""
         standing = [step for step in steps if step.get("standing") and _is_listed(step)]
         steps = [step for step in steps if step.get("quiet") or not step.get("standing")]
@@ -137,7 +138,7 @@ class Paragraphs:
             TEMPORARY_PATH in f"{step['subject']} {step.get('arguments')}" for step in steps if _is_listed(step)
         )
 
-        def gets_paragraph(step: JsonObject) -> bool:
+        def gets_paragraph(step: StepDocument) -> bool:
             return _is_listed(step) or (uses_temporary and _fills_temporary_file(step))
 
         listed, rechecked = counted_at_causes(steps, gets_paragraph)
@@ -173,23 +174,23 @@ class Paragraphs:
             return paragraph
         return [head._replace(text=f"{head.text}, as above"), *(line for line in below if line not in details)]
 
-    def _condition_title(self, condition: str, steps: Sequence[JsonObject]) -> Line:
+    def _condition_title(self, condition: str, steps: Sequence[StepDocument]) -> Line:
         text = f"the next {len(steps)} entries run only when: {condition}"
         if all(step.get("is_said_to_run") for step in steps):
             text += "; currently true"
         return self.title("undecided", text)
 
-    def _consequence_lines(self, step: JsonObject, unsettled_reasons: set[str]) -> Iterator[Line]:
+    def _consequence_lines(self, step: StepDocument, unsettled_reasons: set[str]) -> Iterator[Line]:
         """Yield what `step` means for later ones. `unsettled_reasons` say why listed steps are not settled."""
         # The `reason` that a later step has if this one unsettles it. Joined edits have several `tasks`.
         own_reasons = {reason.format(task) for task in step.get("tasks", [step["task"]]) for reason in _EFFECT_REASONS}
         if (own_reasons & unsettled_reasons) - self._given_reasons:
             yield remark("may affect later tasks, which were planned against the current state")
-        if step["rechecked"]:
-            yield remark(_rechecked_text("its effect", step["rechecked"]))
+        if rechecked := step.get("rechecked"):
+            yield remark(_rechecked_text("its effect", rechecked))
         self._given_reasons |= own_reasons
 
-    def _standing_title(self, steps: Sequence[JsonObject]) -> Line:
+    def _standing_title(self, steps: Sequence[StepDocument]) -> Line:
         actions = sum(step["verdict"] == "action" or is_expected_handler(step) or is_reversed(step) for step in steps)
         counts = {"action": actions, "other task" if actions else "task": len(steps) - actions}
         what = " and ".join(f"{count:,} {noun}{'s' * (count > 1)}" for noun, count in counts.items() if count)
@@ -197,7 +198,7 @@ class Paragraphs:
 
     # -- the paragraph of one step -----------------------------------------------------------------------------------
 
-    def _step_lines(self, step: JsonObject) -> Iterator[Line]:
+    def _step_lines(self, step: StepDocument) -> Iterator[Line]:
         verdict = step["verdict"]
         task_label = _task_label(step)
         subject = f"{short_name(step['module'])} {step['subject']}".strip()
@@ -236,7 +237,7 @@ class Paragraphs:
             yield from self._replacement_lines(step["replacement"])
         yield from map(remark, self._remarks(step))
 
-    def _shown_resources(self, step: JsonObject) -> list[JsonObject]:
+    def _shown_resources(self, step: StepDocument) -> list[ResourceDocument]:
         if step["verdict"] not in ("none", "change"):
             return []
         resources = previewed_resources(step)
@@ -245,7 +246,9 @@ class Paragraphs:
         changing = [resource for resource in resources if resource["change"] != "none"]
         return changing or resources
 
-    def _resources_lines(self, resources: list[JsonObject], step: JsonObject, task_label: str) -> Iterator[Line]:
+    def _resources_lines(
+        self, resources: list[ResourceDocument], step: StepDocument, task_label: str
+    ) -> Iterator[Line]:
         """Yield a title for each of `resources`, with the step's arguments after the last one that it names."""
         own, pulled_in = self._without_dependencies(resources)
         named = [resource for resource in own if not resource["implied"]] or own
@@ -266,10 +269,12 @@ class Paragraphs:
                 yield from self._argument_lines(step, without=("name", "pkg") if names_packages else ())
                 yield from _dependency_lines(pulled_in)
 
-    def _without_dependencies(self, resources: list[JsonObject]) -> tuple[list[JsonObject], list[JsonObject]]:
+    def _without_dependencies(
+        self, resources: list[ResourceDocument]
+    ) -> tuple[list[ResourceDocument], list[ResourceDocument]]:
         """Split `resources` into those that get a line each, and the new packages that these pull in."""
-        own: list[JsonObject] = []
-        pulled_in: list[JsonObject] = []
+        own: list[ResourceDocument] = []
+        pulled_in: list[ResourceDocument] = []
         for each in resources:
             is_dependency = each["kind"] == "package" and each["implied"] and each["change"] == "create"
             if is_dependency and self._is_brief:
@@ -280,23 +285,23 @@ class Paragraphs:
             return resources, []
         return own, pulled_in
 
-    def _argument_lines(self, step: JsonObject, without: Sequence[str] = ()) -> list[Line]:
+    def _argument_lines(self, step: StepDocument, without: Sequence[str] = ()) -> list[Line]:
         arguments = {name: value for name, value in step.get("arguments", {}).items() if name not in without}
         texts = self._argument_texts(arguments)
         if self._is_brief and step["verdict"] in ("undecided", "none"):
             texts = _packed(texts)
         return list(map(detail, texts))
 
-    def _argument_texts(self, arguments: JsonObject) -> Iterator[str]:
+    def _argument_texts(self, arguments: Arguments) -> Iterator[str]:
         for name, value in arguments.items():
             text = format_value(value)
             if len(text) > _MAX_ARGUMENT and self._is_brief:
                 text = f"{text[:_MAX_ARGUMENT]}… ({len(text):,} characters; -v shows them)"
             yield f"{name}: {text}"
 
-    def _undecided_lines(self, step: JsonObject) -> Iterator[Line]:
+    def _undecided_lines(self, step: StepDocument) -> Iterator[Line]:
         """Yield what an undecided step waits for, and what it would change if it ran now."""
-        texts = [f"when: {step['condition']}"] if step.get("condition") else []
+        texts = [f"when: {condition}"] if (condition := step.get("condition")) else []
         if step.get("expected") == "skipped":
             texts.append("would be skipped in the host's current state")
         elif step.get("expected") == "runs" and "condition" in step and not step.get("is_said_to_run"):
@@ -317,9 +322,10 @@ class Paragraphs:
                 yield from lines
         yield from _dependency_lines(pulled_in)
         for resource in step.get("may_remove", ()):
-            yield Line(f"{INDENT}if run, removes {format_loss(resource['loss'])}", exact=True)
+            if "loss" in resource:
+                yield Line(f"{INDENT}if run, removes {format_loss(resource['loss'])}", exact=True)
 
-    def _replacement_lines(self, replacement: JsonObject) -> Iterator[Line]:
+    def _replacement_lines(self, replacement: ReplacementDocument) -> Iterator[Line]:
         yield from map(detail, replacement["notes"])
         if replacement["removals"]:
             moment = "just before this task:" if replacement["removes_first"] else "after all tasks have succeeded:"
@@ -327,7 +333,7 @@ class Paragraphs:
             for line in removal_lines(self._output, replacement["removals"]):
                 yield line._replace(text=" " * 6 + line.text, kind=Kind.CHANGE)
 
-    def _remarks(self, step: JsonObject) -> Iterator[str]:
+    def _remarks(self, step: StepDocument) -> Iterator[str]:
         reason = step["reason"]
         if step["verdict"] in ("failure", "tolerated"):
             yield plain_message(reason)
@@ -343,9 +349,9 @@ class Paragraphs:
         if step.get("standing"):
             yield "repeated from the last apply"
 
-    def _reason_remarks(self, step: JsonObject) -> Iterator[str]:
+    def _reason_remarks(self, step: StepDocument) -> Iterator[str]:
         """Yield why `step` is not certain. Without -v, that is said once for each cause, and once for each error."""
-        reason: str = step["reason"]
+        reason = step["reason"]
         cause, _, error = reason.partition(_CURRENTLY)
         is_assumed = step.get("assumed") and ("expected" in step or "preview" in step)
         if not self._is_brief or cause not in self._given_reasons:
@@ -355,7 +361,7 @@ class Paragraphs:
         self._given_reasons |= {cause, reason}
 
 
-def _is_listed(step: JsonObject) -> bool:
+def _is_listed(step: StepDocument) -> bool:
     """Whether `step` gets a paragraph of its own without -v, unless it is standing."""
     if step["replacement"]:
         return True
@@ -370,32 +376,32 @@ def _is_listed(step: JsonObject) -> bool:
     return not step["harmless"] or "may_write" in step or (traits.may_stop and step["verdict"] != "contingent")
 
 
-def _kind_if_unchanged_now(step: JsonObject) -> str:
+def _kind_if_unchanged_now(step: StepDocument) -> str:
     """Return the kind of title for what the unsettled `step` does not change now. It agrees with the totals."""
     return "undecided" if step_totals(step)["undecided"] else "none"
 
 
-def uncounted_steps(steps: Iterable[JsonObject]) -> int:
+def uncounted_steps(steps: Iterable[StepDocument]) -> int:
     """Return how many of `steps` are listed with `!` or `?`, but are in no total because they never report a change."""
     return sum(step["harmless"] and step["verdict"] in ("action", "undecided") and _is_listed(step) for step in steps)
 
 
-def _is_only_named(step: JsonObject) -> bool:
+def _is_only_named(step: StepDocument) -> bool:
     """Whether `step` runs only after a failure, so that its name is enough. A device's commands are always shown."""
     return step["verdict"] == "contingent" and not step.get("on_device")
 
 
-def _fills_temporary_file(step: JsonObject) -> bool:
+def _fills_temporary_file(step: StepDocument) -> bool:
     """Whether `step` stages something in a temporary file. That matters if a listed step uses such a file."""
     return step["subject"].startswith(TEMPORARY_PATH) and "arguments" in step and not step.get("quiet")
 
 
-def _task_label(step: JsonObject) -> str:
+def _task_label(step: StepDocument) -> str:
     label = f"handler: {step['task']}" if step["handler"] else step["task"]
     if step.get("private"):
         label += f", {path_in_project(line_of(step['place']))}"
-    if step.get("item"):
-        label += f", item {step['item']}"
+    if item := step.get("item"):
+        label += f", item {item}"
     if step["scope"]:
         label += f", on {step['scope']}"
     if "concurrency" in step:
@@ -403,7 +409,7 @@ def _task_label(step: JsonObject) -> str:
     return label
 
 
-def _one_line_suffix(step: JsonObject) -> str:
+def _one_line_suffix(step: StepDocument) -> str:
     """If one line can say all about the undecided `step`, return what follows its subject there. Otherwise ""."""
     would_change = any(resource["change"] != "none" for resource in step.get("preview", ()))
     has_details = would_change or any(step.get(key) for key in ("may_remove", "diff", "replacement", "open_ended"))
@@ -416,7 +422,7 @@ def _one_line_suffix(step: JsonObject) -> str:
     return ", may run" if step["handler"] else ""
 
 
-def _dependency_lines(packages: Sequence[JsonObject]) -> list[Line]:
+def _dependency_lines(packages: Sequence[ResourceDocument]) -> list[Line]:
     """Return the lines that name the new `packages` which a task pulls in."""
     if not packages:
         return []
@@ -444,7 +450,7 @@ def _rechecked_text(effect: str, count: int) -> str:
     return f"{effect} on {count:,} unchanged {nouns} is known after apply (see -v)"
 
 
-def by_shared_condition(steps: Iterable[JsonObject]) -> Iterator[tuple[str, list[JsonObject]]]:
+def by_shared_condition(steps: Iterable[StepDocument]) -> Iterator[tuple[str, list[StepDocument]]]:
     """Split `steps` into consecutive groups, and yield `(shared condition, steps)` for each. The condition may be "".
 
     A shared condition is taken out of each step's own. The step's key `is_said_to_run` then tells whether the line
@@ -456,18 +462,18 @@ def by_shared_condition(steps: Iterable[JsonObject]) -> Iterator[tuple[str, list
             yield "", group
             continue
         all_run = all(step.get("expected") == "runs" for step in group)
-        shortened: list[JsonObject] = []
+        shortened: list[StepDocument] = []
         for step in group:
             other_conditions = _joined(_conditions_of(step)[1:])
             shortened.append({**step, "is_said_to_run": all_run, "condition": other_conditions})
         yield condition, shortened
 
 
-def _conditions_of(step: JsonObject) -> list[str]:
+def _conditions_of(step: StepDocument) -> list[str]:
     """Return the conditions of `step`, the outermost first. A document has several as `(a) and (b)`."""
     if step["verdict"] != "undecided" or step.get("private"):  # hidden conditions only look alike
         return [""]
-    text: str = step.get("condition", "")
+    text = step.get("condition", "")
     conditions: list[str] = []
     depth = 0  # of parentheses
     start = 0  # where the current condition begins

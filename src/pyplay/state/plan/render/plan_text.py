@@ -29,8 +29,8 @@ from pyplay.state.plan.render.sections import Sections
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
+    from pyplay.state.plan.model.schema import GroupDocument, OrphansDocument, PlanDocument, StepDocument
 
 
 _TOTALS = {
@@ -49,16 +49,16 @@ class PlanText:
         self._output = output
         self._used_signs: set[str] = set()
 
-    def write(self, document: JsonObject) -> None:
+    def write(self, document: PlanDocument) -> None:
         """Write the plan: each change once, under its hosts, and then the totals."""
         if overview := overview_lines(document, self._output):
             self._output.line("\n".join(overview) + "\n")
         for line in self.write_paragraphs(document):
             self._output.line(line)
 
-    def write_paragraphs(self, document: JsonObject) -> list[str]:
+    def write_paragraphs(self, document: PlanDocument) -> list[str]:
         """Write the plan without its overview and the lines that sum it up, and return the latter."""
-        orphans = {**document["orphans"], "host_groups": document.get("host_groups", {})}
+        orphans: OrphansDocument = {**document["orphans"], "host_groups": document.get("host_groups", {})}
         orphans, old_orphans = without_old_orphans(self._output, orphans)
         heading = "" if document.get("destroy") else f"{_removals_title(document)} on "
         write_removals(self._output, orphans, heading, is_probed=orphans["prunes"], has_causes=True)
@@ -85,7 +85,7 @@ class PlanText:
         causes += (*old_orphans, *cause_lines(self._output, orphans, command, is_probed=orphans["prunes"]))
         return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
-    def _write_legend(self, sections: Sections, document: JsonObject) -> None:
+    def _write_legend(self, sections: Sections, document: PlanDocument) -> None:
         """Explain the signs that were used, and say which text of files was left out."""
         legend = {sign: word for kind, (sign, _, word) in SIGNS.items() if kind in self._used_signs}
         if legend:
@@ -96,7 +96,7 @@ class PlanText:
         if document.get("hides_old_text"):
             self._output.line(HOW_TO_REVEAL)
 
-    def _write_hosts(self, sections: Sections, groups: Sequence[JsonObject]) -> None:
+    def _write_hosts(self, sections: Sections, groups: Sequence[GroupDocument]) -> None:
         """Write the paragraphs of all hosts. Those that the apply skips come last, apart from the others."""
         texts: dict[str, list[HostLines]] = {"planned": [], "failed": [], "unreachable": []}
         for group in groups:
@@ -112,26 +112,26 @@ class PlanText:
                 )
 
 
-def _irreversible_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
+def _irreversible_lines(steps: Sequence[StepDocument]) -> Iterator[str]:
     """Yield a line with the tasks whose work no undo takes back, if there are any."""
     tasks = list(dict.fromkeys(step["task"] for step in steps if step.get("irreversible")))
     if tasks:
         yield one_line(f"These tasks cannot be undone: {join_names(tasks)}.")
 
 
-def _uncounted_notes(document: JsonObject) -> Iterator[str]:
+def _uncounted_notes(document: PlanDocument) -> Iterator[str]:
     """Yield a note that explains why the plan lists more tasks than its totals count, if it does."""
     groups = (group for group in document["groups"] if group["status"] == "planned")
     if count := sum(uncounted_steps(group["steps"]) * len(group["hosts"]) for group in groups):
         yield f"(the totals omit {pluralize(count, 'task')} that never report{'s' * (count == 1)} a change)"
 
 
-def has_planned_hosts(document: JsonObject) -> bool:
+def has_planned_hosts(document: PlanDocument) -> bool:
     """Whether the plan has succeeded for any host."""
     return any(group["status"] == "planned" for group in document["groups"])
 
 
-def summary(document: JsonObject) -> str:
+def summary(document: PlanDocument) -> str:
     """Return the last line of a plan."""
     if unread := document.get("unread_sources"):
         return (
@@ -140,7 +140,7 @@ def summary(document: JsonObject) -> str:
     return _totals_line(document)
 
 
-def _totals_line(document: JsonObject) -> str:
+def _totals_line(document: PlanDocument) -> str:
     if document.get("destroy"):
         return f"Destroy: {totals_text(document['orphans']) or 'nothing to do'}."
     totals = shown_totals(document)
@@ -167,7 +167,7 @@ def _totals_line(document: JsonObject) -> str:
     return f"Plan for {planned}: {with_actions(changes, totals['actions'])}.{remarks}"
 
 
-def _other_work(document: JsonObject, *, has_rechecks: bool) -> str:
+def _other_work(document: PlanDocument, *, has_rechecks: bool) -> str:
     """Return the work of a plan whose steps have none, or "" if it has no work at all."""
     if plays := document["undecided_plays"]:
         return f"{pluralize(len(plays), 'play')} known after apply"
@@ -176,7 +176,7 @@ def _other_work(document: JsonObject, *, has_rechecks: bool) -> str:
     return "only cleanup" if document["has_work"] else ""
 
 
-def _role_table(document: JsonObject) -> list[str]:
+def _role_table(document: PlanDocument) -> list[str]:
     """Return the lines of a table that counts each role's work on all hosts. A plan without roles has none."""
     totals: defaultdict[str, Counter[str]] = defaultdict(Counter)
     hosts: defaultdict[str, set[str]] = defaultdict(set)
@@ -203,7 +203,7 @@ def _role_table(document: JsonObject) -> list[str]:
     return ["", *lines, ""]
 
 
-def _host_counts(document: JsonObject) -> dict[str, int]:
+def _host_counts(document: PlanDocument) -> dict[str, int]:
     """Count the hosts by how their planning has ended, under the words that the summary uses."""
     counts = dict.fromkeys(("planned", "failed", "unreachable"), 0)
     for group in document["groups"]:
@@ -224,7 +224,7 @@ def pluralize(count: int, noun: str) -> str:
     return f"{count} {noun}{'' if count == 1 else 's'}"
 
 
-def _advice_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
+def _advice_lines(steps: Sequence[StepDocument]) -> Iterator[str]:
     """Yield a hint if the plan would be more complete if it were allowed to run certain tasks."""
     if all(step["settled"] or step["harmless"] for step in steps):
         return
@@ -245,5 +245,5 @@ def _advice_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
         yield "If such a task is read-only, set `check_mode: false` and `changed_when: false` on it."
 
 
-def _removals_title(document: JsonObject) -> str:
+def _removals_title(document: PlanDocument) -> str:
     return "Reverts" if document.get("rollback") else "Orphans"

@@ -19,18 +19,18 @@ from pyplay.state.plan.render.document import total_of
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
+    from pyplay.state.plan.model.schema import PlanDocument, ResourceDocument, StepDocument
 
 
 def counted_at_causes(
-    steps: Sequence[JsonObject], is_listed: Callable[[JsonObject], bool]
-) -> tuple[list[JsonObject], int]:
+    steps: Sequence[StepDocument], is_listed: Callable[[StepDocument], bool]
+) -> tuple[list[StepDocument], int]:
     """Return the listed steps, and the number of left-out resources that none of them causes.
 
     Each listed step gets the key `rechecked`: the number of left-out resources that are uncertain because of it. The
     others are uncertain because of the task of another host, for example.
     """
-    listed: list[JsonObject] = []
+    listed: list[StepDocument] = []
     causes: dict[str, int | None] = {}  # by task, the position in `listed` of the step under which it is counted
     counts: Counter[int | None] = Counter()  # by position in `listed`, or None for no listed step
     for step in steps:
@@ -42,22 +42,22 @@ def counted_at_causes(
             cause = causes.get(step.get("follows", ""))
             causes.setdefault(step["task"], cause)  # what a left-out step causes is counted under its own cause
             counts[cause] += _totals_of(step).total()
-    counted: list[JsonObject] = [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)]
+    counted: list[StepDocument] = [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)]
     return counted, counts[None]
 
 
-def is_expected_handler(step: JsonObject) -> bool:
+def is_expected_handler(step: StepDocument) -> bool:
     """Whether `step` is a restart or other action that is undecided, but that an expected change notifies."""
     is_action = not (step["harmless"] or step.get("removes") or "preview" in step or step["diff"])
     return step["handler"] and step["verdict"] == "undecided" and step.get("expected") == "runs" and is_action
 
 
-def is_reversed(step: JsonObject) -> bool:
+def is_reversed(step: StepDocument) -> bool:
     """Whether `step` is a change that the last apply has reversed, such as a drain. It counts as an action."""
     return bool(step.get("standing")) and step["verdict"] in ("none", "change")
 
 
-def shown_totals(document: JsonObject) -> Counter[str]:
+def shown_totals(document: PlanDocument) -> Counter[str]:
     """Return the totals of `document` as its text shows the steps. Those left out count as `rechecked`."""
     totals = Counter[str](document["totals"])
     for group in document["groups"]:
@@ -71,7 +71,7 @@ def shown_totals(document: JsonObject) -> Counter[str]:
     return totals
 
 
-def step_totals(step: JsonObject) -> Counter[str]:
+def step_totals(step: StepDocument) -> Counter[str]:
     """Count the work of `step`, under the names of `shown_totals`."""
     if step["verdict"] in ("failure", "contingent") or step["harmless"]:
         return Counter()
@@ -84,17 +84,17 @@ def step_totals(step: JsonObject) -> Counter[str]:
     return +totals  # without the counts that are zero
 
 
-def _resource_totals(step: JsonObject) -> Counter[str]:
+def _resource_totals(step: StepDocument) -> Counter[str]:
     return Counter(total_of(Change(resource["change"]), settled=step["settled"]) for resource in step["resources"])
 
 
-def previewed_resources(step: JsonObject) -> list[JsonObject]:
+def previewed_resources(step: StepDocument) -> list[ResourceDocument]:
     """Return the resources of `step` as its preview has them. That may have content which is otherwise unknown."""
     previews = {(resource["kind"], resource["id"]): resource for resource in step.get("preview", ())}
     return [{**previews.get((each["kind"], each["id"]), each), "cause": each["cause"]} for each in step["resources"]]
 
 
-def _shown_totals_of(step: JsonObject) -> Counter[str]:
+def _shown_totals_of(step: StepDocument) -> Counter[str]:
     """Like `_totals_of`, but under the names by which the text lists `step`."""
     if is_reversed(step):
         return Counter(actions=1)
@@ -111,7 +111,7 @@ def _shown_totals_of(step: JsonObject) -> Counter[str]:
     return totals
 
 
-def _totals_of(step: JsonObject, *, as_signs: bool = False) -> Counter[str]:
+def _totals_of(step: StepDocument, *, as_signs: bool = False) -> Counter[str]:
     """Return what `step` adds to the totals of the document, if it is not settled.
 
     The document counts its creations and updates as "unsettled". With `as_signs`, they count as "create" and "update",

@@ -9,11 +9,10 @@ from __future__ import annotations
 import json
 import shlex
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.shown import attributes_of
-from pyplay.report.masking import mask_texts
 from pyplay.state.plan.model.removals import IS_PUBLIC, NO_LONGER_EXISTS, Disposition, Orphans, Removal
 from pyplay.state.plan.render.access_lines import public_line, public_syntax
 from pyplay.state.plan.render.private_files import counted
@@ -22,6 +21,15 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.history.pending_work import PendingWork
+    from pyplay.state.plan.model.schema import (
+        Hide,
+        OrphanGroup,
+        OrphansDocument,
+        PendingKindName,
+        PendingWorkDocument,
+        RemovalAttribute,
+        RemovalDocument,
+    )
 
 _SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
@@ -33,14 +41,14 @@ _OTHER_KEY = (
 
 
 def orphans_document(
-    orphans: Orphans, hide: Callable[[Any], Any], diff_text: Callable[..., str], *, shows_private: bool
-) -> dict[str, Any]:
+    orphans: Orphans, hide: Hide, diff_text: Callable[..., str], *, shows_private: bool
+) -> OrphansDocument:
     """Return the document of `orphans`. Machines with the same removals form one group. `hide` masks secrets.
 
     `diff_text` turns a result's `diff` into a unified diff. Without `shows_private`, that of a private file is counted.
     """
     shown = [removal for removal in orphans.removals if _is_shown(removal)]
-    items_by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
+    items_by_scope: defaultdict[str, list[RemovalDocument]] = defaultdict(list)
     removals_by_scope: defaultdict[str, list[Removal]] = defaultdict(list)
     for removal in shown:
         item = removal_document(removal, hide)
@@ -61,18 +69,18 @@ def orphans_document(
     alike: defaultdict[str, list[str]] = defaultdict(list)  # the scopes whose removals look the same, by that JSON
     for scope, items in items_by_scope.items():
         alike[json.dumps(items)].append(scope)
-    groups: list[dict[str, Any]] = []
+    groups: list[OrphanGroup] = []
     for scopes in alike.values():
         items = items_by_scope[scopes[0]]
         if orphans.prunes and orphans.forget_command:  # these commands name the scopes, so they come after the grouping
             for item, removal in zip(items, removals_by_scope[scopes[0]], strict=True):
-                item.update(mask_texts(_commands(orphans, removal, scopes), hide))
+                _add_commands(item, orphans, removal, scopes, hide)
         groups.append({"hosts": [hide(scope) for scope in scopes], "removals": items})
     notes = list(orphans.notes)
     if any(removal.sealed for removal in shown):
         notes += _OTHER_KEY
     counts = Counter(removal.disposition for removal in shown)
-    document: dict[str, Any] = {
+    document: OrphansDocument = {
         "prunes": orphans.prunes,
         "totals": {disposition.value: counts[disposition] for disposition in _SHOWN},
         "groups": groups,
@@ -93,27 +101,26 @@ def _only_removed_line(diff: str) -> str:
     return removed[0] if len(removed) == 1 else ""
 
 
-def pending_work_document(pending: Mapping[str, Sequence[PendingWork]]) -> list[dict[str, Any]]:
+def pending_work_document(pending: Mapping[str, Sequence[PendingWork]]) -> list[PendingWorkDocument]:
     """Return the document of the `pending` work, which is by host. Hosts with the same work are named together."""
-    hosts: defaultdict[tuple[str, str], dict[str, None]] = defaultdict(dict)
+    hosts: defaultdict[tuple[PendingKindName, str], dict[str, None]] = defaultdict(dict)
     for host, of_host in pending.items():
         for work in of_host:
             hosts[work.kind.value, work.text][str(host)] = None
     return [{"kind": kind, "text": text, "hosts": list(names)} for (kind, text), names in hosts.items()]
 
 
-def _commands(orphans: Orphans, removal: Removal, scopes: Iterable[str]) -> dict[str, str]:
-    """Return the commands that remove and forget the resource of `removal` in `scopes`, if it stays or fails."""
+def _add_commands(item: RemovalDocument, orphans: Orphans, removal: Removal, scopes: Iterable[str], hide: Hide) -> None:
+    """Add to `item` the commands that forget and remove the resource of `removal` in `scopes`, if it stays or fails."""
     if removal.changes or not (removal.remains or removal.probe.is_refused):
-        return {}
+        return
     keys = [shlex.quote(removal.entry.shown._replace(scope=scope).pattern) for scope in scopes]
-    commands = {"forget_command": " ".join((orphans.forget_command, *keys))}
+    item["forget_command"] = hide(" ".join((orphans.forget_command, *keys)))
     if removal.remains and removal.advice.removable_with is not None:
         words = [orphans.destroy_command, *removal.advice.removable_with]
         for key in keys:
             words += ["--only", key]
-        commands["command"] = " ".join(words)
-    return commands
+        item["command"] = hide(" ".join(words))
 
 
 def _is_shown(removal: Removal) -> bool:
@@ -124,13 +131,13 @@ def _is_shown(removal: Removal) -> bool:
     return removal.disposition in _SHOWN and not (removal.new_claim is not None and removal.claim.along)
 
 
-def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:
+def removal_document(removal: Removal, hide: Hide) -> RemovalDocument:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
     entry = removal.entry
     claim = removal.claim
     is_absent = removal.returns and entry.attributes is None
     is_restored = removal.disposition is Disposition.RESTORE and not is_absent
-    document: dict[str, Any] = {
+    document: RemovalDocument = {
         "kind": entry.key.kind,
         "id": hide(entry.shown.identity),
         "fate": removal.disposition.value,
@@ -183,7 +190,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
     return document
 
 
-def _restored_attributes(removal: Removal, hide: Callable[[Any], Any]) -> list[dict[str, Any]]:
+def _restored_attributes(removal: Removal, hide: Hide) -> list[RemovalAttribute]:
     """Describe the attributes that get their former values back. Secret ones appear only by name."""
     current = removal.entry.attributes or {}
     former = removal.former or {}

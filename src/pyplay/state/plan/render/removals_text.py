@@ -12,7 +12,7 @@ from __future__ import annotations
 import json
 import shlex
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pyplay.ledger.resources.model import kind_name, resource_name
 from pyplay.report.shown import join_names, one_line
@@ -24,8 +24,14 @@ from pyplay.state.plan.render.sections import Sections
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
+    from pyplay.state.plan.model.schema import (
+        OrphanGroup,
+        OrphansDocument,
+        PendingWorkDocument,
+        RemovalAttribute,
+        RemovalDocument,
+    )
 
 
 class _Style(NamedTuple):
@@ -65,7 +71,7 @@ _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands 
 
 
 def write_removals(
-    output: Output, document: JsonObject, heading: str = "", *, is_probed: bool = True, has_causes: bool = False
+    output: Output, document: OrphansDocument, heading: str = "", *, is_probed: bool = True, has_causes: bool = False
 ) -> None:
     """Write each removal once, under its hosts, and then the notes.
 
@@ -86,12 +92,12 @@ def write_removals(
         output.line(one_line(note))
 
 
-def without_old_orphans(output: Output, document: JsonObject) -> tuple[JsonObject, list[str]]:
+def without_old_orphans(output: Output, document: OrphansDocument) -> tuple[OrphansDocument, list[str]]:
     """Return `document` without the orphans that an earlier apply has named, and one line that names them."""
     old = [(group["hosts"], each) for group in document["groups"] for each in group["removals"] if "old" in each]
     if output.verbosity or not old:
         return document, []
-    groups = [
+    groups: list[OrphanGroup] = [
         {**group, "removals": [each for each in group["removals"] if "old" not in each]} for group in document["groups"]
     ]
     hosts = HostNames(document, output).of([*dict.fromkeys(host for hosts, _ in old for host in hosts)])
@@ -100,12 +106,12 @@ def without_old_orphans(output: Output, document: JsonObject) -> tuple[JsonObjec
     return {**document, "groups": groups}, [one_line(line)]
 
 
-def pending_work_lines(pending: Sequence[JsonObject]) -> list[str]:
+def pending_work_lines(pending: Sequence[PendingWorkDocument]) -> list[str]:
     """Return a line for each item of a `pending_work_document`."""
     return [one_line(f"On {join_names(each['hosts'])}, {each['text']}.") for each in pending]
 
 
-def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
+def totals_text(document: OrphansDocument, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     styles = _styles_of(document, is_probed=is_probed)
     counts = {style.label: 0 for style in styles.values()}  # styles with the same label are counted together
@@ -115,30 +121,30 @@ def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     return ", ".join(f"{count} {label}" for label, count in counts.items() if count)
 
 
-def _name_of(removal: JsonObject) -> str:
+def _name_of(removal: RemovalDocument) -> str:
     return resource_name(removal["kind"], removal.get("label", removal["id"]))
 
 
-def _styles_of(document: JsonObject, *, is_probed: bool) -> Mapping[str, _Style]:
+def _styles_of(document: OrphansDocument, *, is_probed: bool) -> Mapping[str, _Style]:
     if document.get("is_undo"):
         return _UNDO_STYLES
     return _STYLES if is_probed else _UNPROBED_STYLES
 
 
-def _style_of(removal: JsonObject) -> str:
+def _style_of(removal: RemovalDocument) -> str:
     """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
-    disposition: str = removal["fate"]
+    disposition = removal["fate"]
     if removal.get("returns") and disposition in ("restore", "keep"):  # an undo is to restore a removed resource
         return "return" if disposition == "restore" else "lost"
     return "stay" if disposition in ("keep", "forget") else disposition
 
 
-def cause_lines(output: Output, document: JsonObject, command: str, *, is_probed: bool = True) -> list[str]:
+def cause_lines(output: Output, document: OrphansDocument, command: str, *, is_probed: bool = True) -> list[str]:
     """Return what leads the summary of `command`: the removals by cause, what is lost, and risks to access."""
     styles = _styles_of(document, is_probed=is_probed)
     hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by their counted removals, and the cause
     for group in document["groups"]:
-        by_cause: defaultdict[str, list[JsonObject]] = defaultdict(list)
+        by_cause: defaultdict[str, list[RemovalDocument]] = defaultdict(list)
         for removal in group["removals"]:
             if "cause" in removal and "declared_by" not in removal:
                 by_cause[removal["cause"]].append(removal)
@@ -163,13 +169,13 @@ def cause_lines(output: Output, document: JsonObject, command: str, *, is_probed
     return list(map(one_line, (*lines, *document.get("left_access", ()), *document.get("access_advice", ()))))
 
 
-def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -> Iterator[str]:
+def _existing_lines(document: OrphansDocument, host_names: HostNames, command: str) -> Iterator[str]:
     """Yield a line for each role or task whose resources stay because they existed before the first apply."""
-    by_owner: defaultdict[tuple[str, bool], list[tuple[Sequence[str], JsonObject]]] = defaultdict(list)
+    by_owner: defaultdict[tuple[str, bool], list[tuple[Sequence[str], RemovalDocument]]] = defaultdict(list)
     for group in document["groups"]:
         for removal in group["removals"]:
             if "declared_by" in removal:
-                by_owner[removal["declared_by"], bool(removal["prune_existing"])].append((group["hosts"], removal))
+                by_owner[removal["declared_by"], bool(removal.get("prune_existing"))].append((group["hosts"], removal))
     for (owner, has_advice), left in sorted(by_owner.items(), key=lambda pair: pair[0]):
         hosts = host_names.of([*dict.fromkeys(host for hosts, _ in left for host in hosts)])
         resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
@@ -183,15 +189,15 @@ def _existing_lines(document: JsonObject, host_names: HostNames, command: str) -
         yield "A package, or anything else that the system may need, is removed only by its key. -v lists them."
 
 
-def _counted_by_label(removals: Sequence[JsonObject], styles: Mapping[str, _Style]) -> str:
+def _counted_by_label(removals: Sequence[RemovalDocument], styles: Mapping[str, _Style]) -> str:
     """Return a text such as `3 users and 1 group to remove, 1 path not removed`."""
-    by_label: dict[str, list[JsonObject]] = {style.label: [] for style in styles.values()}
+    by_label: dict[str, list[RemovalDocument]] = {style.label: [] for style in styles.values()}
     for removal in removals:
         by_label[styles[_style_of(removal)].label].append(removal)
     return ", ".join(f"{_counted(group)} {label}" for label, group in by_label.items() if group)
 
 
-def _counted(removals: Sequence[JsonObject]) -> str:
+def _counted(removals: Sequence[RemovalDocument]) -> str:
     """Return a text such as `3 users and 1 group`, or `28 resources` if there are many kinds."""
     counts = Counter(kind_name(removal["kind"], removal["id"]) for removal in removals)
     if len(counts) > _MAX_KINDS:
@@ -201,7 +207,7 @@ def _counted(removals: Sequence[JsonObject]) -> str:
 
 
 def removal_lines(
-    output: Output, removals: Sequence[Mapping[str, Any]], styles: Mapping[str, _Style] = _STYLES
+    output: Output, removals: Sequence[RemovalDocument], styles: Mapping[str, _Style] = _STYLES
 ) -> Iterator[Line]:
     """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
     implied_counts: Counter[str] = Counter()  # by task
@@ -227,11 +233,11 @@ def removal_lines(
             yield title(sign, f"handler: {name}", colour, _IN_BATCH if in_batch and key == "handlers" else note)
 
 
-def _is_gone_path(removal: Mapping[str, Any]) -> bool:
+def _is_gone_path(removal: RemovalDocument) -> bool:
     return removal["kind"] == "path" and "gone" in removal and _style_of(removal) == "stay"
 
 
-def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
+def _resource_lines(removal: RemovalDocument, style: _Style) -> Iterator[Line]:
     """Yield a line such as `- path /etc/motd  [Greet]`, and the details below it."""
     task = ("side effect of: " if removal["implied"] else "") + removal["task"]
     is_overwriting_archive = removal["kind"] == "archive" and _style_of(removal) == "restore"
@@ -246,8 +252,8 @@ def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
         yield Line(f"{INDENT}cannot be undone: {removal['loss']}", colour="warn", exact=True)
     if "may_lock_out" in removal:
         yield Line(f"{INDENT}may be required to log in or use sudo", colour="warn")
-    if removal.get("prune_existing"):
-        yield Line(f"{INDENT}to remove: --prune-existing {shlex.quote(removal['prune_existing'])}", exact=True)
+    if existing_name := removal.get("prune_existing"):
+        yield Line(f"{INDENT}to remove: --prune-existing {shlex.quote(existing_name)}", exact=True)
     elif "command" in removal:
         yield Line(f"{INDENT}to remove: {removal['command']}", exact=True)
     if "forget_command" in removal:
@@ -255,12 +261,12 @@ def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     yield from diff_lines(diff)
 
 
-def _action_lines(removal: JsonObject, event: str) -> Iterator[Line]:
+def _action_lines(removal: RemovalDocument, event: Literal["before_destroy", "after_destroy"]) -> Iterator[Line]:
     for name in removal[event]:
         yield title("!", name, "changed", event)
 
 
-def _format_attribute(attribute: JsonObject) -> str:
+def _format_attribute(attribute: RemovalAttribute) -> str:
     sides = [side for side in (attribute["before"], attribute["after"]) if side is not None]
     values = " -> ".join(side if side and isinstance(side, str) else json.dumps(side) for side in sides)
     return f"{attribute['name']}: {values or '(not shown)'}"

@@ -15,10 +15,10 @@ from pyplay.state.plan.render.lines import INDENT, Line, detail
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.base.source.shapes import JsonObject
+    from pyplay.state.plan.model.schema import AttributeDocument, LossDocument, ResourceDocument, StepDocument
 
 
-def described(resource: JsonObject, step: JsonObject, *, is_brief: bool) -> tuple[str, list[Line]]:
+def described(resource: ResourceDocument, step: StepDocument, *, is_brief: bool) -> tuple[str, list[Line]]:
     """Return what follows the sign of `resource`, and the lines below that."""
     endpoint = f"at {resource['endpoint']}" if resource["endpoint"] else ""
     name = " ".join(filter(None, (resource_name(resource["kind"], resource["id"]), endpoint)))
@@ -32,7 +32,7 @@ def described(resource: JsonObject, step: JsonObject, *, is_brief: bool) -> tupl
     return name, [*lines, *(detail(_format_attribute(each)) for each in attributes)]
 
 
-def _loss_lines(resource: JsonObject) -> Iterator[Line]:
+def _loss_lines(resource: ResourceDocument) -> Iterator[Line]:
     if reason := resource.get("irreversible"):
         yield detail(f"cannot be undone: {reason}")
     elif loss := resource.get("loss"):
@@ -41,13 +41,13 @@ def _loss_lines(resource: JsonObject) -> Iterator[Line]:
         yield Line(INDENT + text, exact=True)
 
 
-def format_loss(loss: JsonObject) -> str:
+def format_loss(loss: LossDocument) -> str:
     """Return what goes with a path, and whether it can come back."""
     what = describe_contents(loss["contents"]) if loss["contents"] else f"a {loss['type']}"
     return f"{what}; {'can' if loss['undoable'] else 'cannot'} be undone"
 
 
-def _is_worth_showing(attribute: JsonObject, *, has_text: bool) -> bool:
+def _is_worth_showing(attribute: AttributeDocument, *, has_text: bool) -> bool:
     """Whether an attribute of a new resource tells a reader anything. That its uid is unknown does not."""
     if attribute["name"] == "content":
         return attribute["unknown"]
@@ -56,13 +56,13 @@ def _is_worth_showing(attribute: JsonObject, *, has_text: bool) -> bool:
     return not attribute["unknown"] or "requested" in attribute
 
 
-def _in_few_words(attribute: JsonObject) -> str:
+def _in_few_words(attribute: AttributeDocument) -> str:
     if attribute["name"] == "type":
         return format_value(attribute["after"])
     return _format_attribute(attribute).replace(": ", " ", 1)
 
 
-def _format_attribute(attribute: JsonObject) -> str:
+def _format_attribute(attribute: AttributeDocument) -> str:
     name = attribute["name"]
     if name in ("content", "password") and not attribute["unknown"]:
         return f"{name}: (not shown)"
