@@ -14,7 +14,6 @@ from pyplay.cli.tools import shared_options
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from pyplay.base.source.shapes import JsonObject
     from pyplay.run.console import Console
 
 FORMAT = shared_options.formats(
@@ -31,9 +30,7 @@ def format_of(params: Mapping[str, Any], default: str = "text") -> str:
     return "json" if params["as_json"] else chosen or default
 
 
-def show(
-    document: JsonObject, console: Console, output_format: str, *, is_drift: bool = False, no_diff: bool = False
-) -> None:
+def show(document: Any, console: Console, output_format: str, *, is_drift: bool = False, no_diff: bool = False) -> None:
     """Write the document of a plan, or of a drift report."""
     import json  # noqa: PLC0415  # --help needs none of it
 

@@ -110,7 +110,7 @@ def confirm(
     project, console, removals = remover.project, remover.console, orphans.removals
     hide = partial(mask_value, mask=project.secrets.mask)
     document = orphans_document(orphans, hide, partial(diff_text, safe=str), shows_private=project.shows_private_text)
-    document |= host_groups(by_scope(removals), project.inventory, hide)
+    document.update(host_groups(by_scope(removals), project.inventory, hide))
     document["is_undo"] = operation == "undo"
     write_removals(console.output, document, has_causes=True)
     if project.secret_files.has_hidden:

@@ -90,6 +90,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.state.plan.model.schema import PlanDocument
     from pyplay.state.plan.model.steps import Call, Step
     from pyplay.state.predict.controller.guards import Guards
     from pyplay.state.recording.worker.holding import Holding
@@ -188,12 +189,12 @@ def unread_sources(project: Project) -> tuple[str, ...]:
     return tuple(path_in_project(each) for each in unread if project.request.inventory or inputs.exists(each))
 
 
-def describe(project: Project, plan: Plan, *, shows_private: bool, brief: bool = False) -> dict[str, Any]:
+def describe(project: Project, plan: Plan, *, shows_private: bool, brief: bool = False) -> PlanDocument:
     """Return the document of `plan`, with the project's secrets masked. `brief` omits what only JSON and -v show."""
     diffs = partial(diff_text, safe=str, context=max(0, project.settings.diff_context))
     hide = partial(mask_value, mask=project.secrets.mask)
     document = document_of(plan, hide, diffs, project.secret_files, shows_private=shows_private, brief=brief)
-    return document | host_groups(plan.hosts, project.inventory, hide)
+    return {**document, **host_groups(plan.hosts, project.inventory, hide)}
 
 
 class _LedgerPlanning:
