@@ -1,4 +1,4 @@
-"""Combine the options of a saved plan or a stopped run with those of the command that goes on with it.
+"""Combine the options of a saved plan or a stopped run with those of the command that continues it.
 
 `pyplay apply site.plan` runs with the inventory, tags and variables that were reviewed. But it may run on another
 machine, where the passwords and keys are elsewhere. So its own options for those replace the saved ones.
@@ -36,7 +36,7 @@ def request_of(saved: Mapping[str, Any], overrides: Mapping[str, Any]) -> RunReq
 
 
 def absolute_options(options: Mapping[str, Any]) -> dict[str, Any]:
-    """Return `options` so that they hold in any working directory."""
+    """Return `options` with absolute paths, so that they work in any directory."""
     return {name: _with_absolute_paths(name, value) for name, value in options.items()}
 
 
@@ -60,5 +60,5 @@ def _with_absolute_paths(name: str, value: Any) -> Any:
 
 
 def absolute(path: str) -> str:
-    """Return the file name `path` as it reads from any directory."""
+    """Return `path` as an absolute path, with `~` expanded."""
     return os.path.abspath(os.path.expanduser(path))  # noqa: PTH100, PTH111  # keep symlinks

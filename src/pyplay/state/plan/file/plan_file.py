@@ -1,7 +1,7 @@
 """Save a `Proposal`, which is a plan with its options and its snapshot, and read it back.
 
 The zip has two files. `document` is the plan as it is displayed, with secrets masked, and is all that `pyplay show`
-decodes. `plan` has what an apply needs. Passwords for hosts and vaults are left out, and the apply must be given them
+decodes. `plan` has what an apply needs. Passwords for hosts and vaults are omitted, and the apply must be given them
 again. `archive` encrypts and signs both.
 """
 

@@ -69,7 +69,7 @@ class Approvals:
         return (host, id(step)) in self._confirmed
 
     def may_be_caused_by_playbook(self, host: str, step: Step) -> bool:
-        """Whether a difference at `step` can be put down to an earlier task of this apply, and so is no contradiction.
+        """Whether a difference at `step` may be caused by an earlier task of this apply, and so is no contradiction.
 
         That needs an earlier task whose effects the plan could not predict, such as a command that counts as no
         change, or work on another host. And what the step has found must have been unchanged when the apply began. For

@@ -166,7 +166,7 @@ def _as_builtin(value: Any) -> Any:
     """Convert an instance of a subclass to its built-in base type. Raises TypeError."""
     kind: type = value.__class__
     bases: Any = ((str, str.__str__), (Mapping, dict), (list, list), (tuple, tuple), (int, int), (float, float))
-    # A named tuple or enum of ours that `RECORDS` lacks is refused, since it would come back without its type.
+    # A named tuple or enum of ours that `RECORDS` lacks is refused, since it would be decoded without its type.
     is_untagged_record = kind.__module__.startswith("pyplay.") and (hasattr(kind, "_fields") or issubclass(kind, Enum))
     for base, convert in bases:
         if issubclass(kind, base) and not is_untagged_record:

@@ -1,7 +1,7 @@
 """Evaluate conditions during planning. A condition may be true, false, or `Unknown` until the plan is applied.
 
 In `when: [result.rc == 0, enabled]`, the first condition is unknown if the plan has not run the command. A regular run
-could not go on from there. A plan does, because a false `enabled` skips the task whatever the command returns.
+could not continue from there. A plan does, because a false `enabled` skips the task whatever the command returns.
 """
 
 from __future__ import annotations

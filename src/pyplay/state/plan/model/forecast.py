@@ -3,8 +3,8 @@
 A probe sees the machine as it is now, without the changes of earlier tasks. Workers therefore ask the forecast whether
 an earlier task affects what the probe saw.
 
-Say that a probe finds no user `app`. If an earlier task creates that user, the plan goes on. If none can, it reports
-the failure that the apply would have.
+For example, a probe may find no user `app`. If an earlier task creates that user, the plan continues. If none can, it
+reports the failure that the apply would have.
 
 A forecast holds all that may happen. Its `expected` holds only what happens if the host stays as it is now. So a `copy`
 whose file looks right, but which follows a command, is in the forecast and not in its `expected`.
@@ -121,7 +121,7 @@ class ExpectedChanges:
         These are the changes to `resource` itself and to its file, and the last write to that file and to each tree
         above it.
 
-        What the task of `author` does for other hosts is left out, since any of the hosts may come first.
+        What the task of `author` does for other hosts is excluded, since any of the hosts may come first.
         """
 
         def is_earlier(change: _Expected) -> bool:
@@ -129,14 +129,14 @@ class ExpectedChanges:
 
         if not self._by_id:
             return []
-        found = list(self._by_id.get((resource.endpoint, resource.id), ()))
+        changes = list(self._by_id.get((resource.endpoint, resource.id), ()))
         if resource.id.kind == "path" or is_part(resource):
             file = resource.id.file
-            found += self._by_id.get(("", ResourceId("path", file)), ())
+            changes += self._by_id.get(("", ResourceId("path", file)), ())
             for path in (file, file + "/", *_directories_above(file)):
                 writes_newest_first = reversed(self._by_path.get(path, []))
-                found += islice(filter(is_earlier, writes_newest_first), 1)
-        by_position = {change.position: change.resource for change in found if is_earlier(change)}
+                changes += islice(filter(is_earlier, writes_newest_first), 1)
+        by_position = {change.position: change.resource for change in changes if is_earlier(change)}
         return [by_position[position] for position in sorted(by_position)]
 
 

@@ -64,7 +64,7 @@ class ProbeFindings:
 
     Attributes:
         diff: With `--diff`, how the text of the resource's file changes, in the format of a result's `diff`.
-        contents: For a directory that goes with its data, what it held.
+        contents: For a directory that is removed with its data, what it held.
         is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
         runs_on: Whether the resource defines a service that keeps running without it.
         may_lock_out: Whether pyplay's own login or its sudo may need the resource as it is.
@@ -99,7 +99,7 @@ class Advice:
 
     Attributes:
         evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
-        cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
+        cause: In a prune, the edit that has ended the claims. It is equal for all resources with the same cause.
         command: For a resource that a prune keeps, the command line with which the user can remove it.
         removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
         declared_by: For a resource that remains because it existed before the first apply, its role or task.
@@ -127,7 +127,7 @@ class Removal:
         disposition: What happens to the resource. Plan files and JSON output call it `fate`.
         reason: Why the resource has this disposition, or what remains of it.
         gone: Whether the host has nothing left to revert.
-        loss: What the removal destroys, so that no undo brings it back.
+        loss: What the removal destroys, and no undo can restore.
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
         found: For a file, its content and who could read it before the first change that is reverted. Only that
@@ -135,7 +135,7 @@ class Removal:
         unpacked: For a path that a newer archive has overwritten, its content according to that archive's manifest.
         kept: The digests under which the ledger stores the undo data, oldest first.
         new_claim: If the resource is kept because another one needs it, the new claim that ties it to that one.
-            A directory is thus kept for a managed file in it, and goes when the file goes.
+            A directory is thus kept for a managed file in it, and is removed with that file.
         preserved: The resources that must be preserved: other parts of the same file, services that this
             resource may provide, or packages whose dependency it may be.
         with_data: Whether the resource is removed even if it holds data.
@@ -144,9 +144,9 @@ class Removal:
         matched_by: For such a resource, the role, task or pattern that names it. Empty if its exact key does.
         was_left: Whether an earlier prune or destroy has left the resource, so that leaving it again changes nothing.
         sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.
-        returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
+        returns: Whether an undo restores the resource, which a task, a prune or a destroy removed.
         remains: Whether a forgotten resource is still on its host, so that the ledger marks it as left.
-        revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
+        revoked: For a user who stays, the appended groups that no task declares any more. Nothing else is restored.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
         rolling_play: In a prune, the address of the rolling play that makes the removal in its host's batch, if any.
@@ -228,7 +228,7 @@ class Removal:
 
     @property
     def is_action(self) -> bool:
-        """Whether it stands for a task that no undo can take back, and not for a resource."""
+        """Whether it stands for a task that cannot be undone, and not for a resource."""
         return self.key.kind == ACTION
 
     def with_probe(self, **changes: Any) -> Removal:
@@ -269,8 +269,8 @@ class Orphans:
     `prunes` is true with `--prune`. Otherwise an apply carries out only the `RELEASE` removals, which do not touch any
     host. `notes` explain what could not be decided.
 
-    `unwanted` has the host and `Claim.order` of each claim that the project does not want. That includes the claims
-    which stay only because a newer git checkout has asked for their resources.
+    `unwanted` has the host and `Claim.order` of each claim that the project no longer declares. That includes the
+    claims which stay only because a newer git checkout declares their resources.
 
     `destroy_command` and `forget_command` begin the command lines that are suggested for the resources that remain.
     `existing_command` removes those that existed before the first apply. It is empty if it would need a `-e` value.
@@ -320,7 +320,7 @@ class Obstacle(StrEnum):
 
     CHANGED = "changed"  # by `--force`
     DATA = "data"  # by `--with-data`
-    MISSING = "missing"  # by bringing back another resource first
+    MISSING = "missing"  # by restoring another resource first
     REFUSED = "refused"  # its module fails; by forgetting the resource
 
 
@@ -340,7 +340,7 @@ class RemovalAnswer:
         contents: See `ProbeFindings`.
         loss: See `Removal`.
         obstacle: Why the resource is left, if that can be overcome.
-        units: The services that go with a package, or the running ones that go with a unit file.
+        units: The services that are removed with a package, or the running ones of a removed unit file.
         dangles: Whether a working path becomes a link to something that the host does not have now.
         may_lock_out: See `ProbeFindings`.
     """
@@ -363,7 +363,7 @@ class RemovalAnswer:
 
     @property
     def is_complete(self) -> bool:
-        """Whether the resource is as the removal wants it."""
+        """Whether the resource is in the state that the removal aims for."""
         return self.status in (Status.DONE, Status.GONE)
 
     def remainder_of(self, removal: Removal) -> str:

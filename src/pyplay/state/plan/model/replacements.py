@@ -1,7 +1,7 @@
 """In a replacement, a step creates a resource in place of a recorded one.
 
 If a task with an `id` changes its `dest` from `/srv/v1` to `/srv/v2`, the step's own call only creates the new path.
-Its `Replacement` adds that the old one is removed, and whether before or after. `remove.replacements` decides that.
+Its `Replacement` adds that the old one is removed, and whether before or after. `removal.replacements` decides that.
 """
 
 from __future__ import annotations
@@ -65,7 +65,7 @@ class Replacement:
 
     @property
     def surely_removes(self) -> bool:
-        """Whether the removals are certain. Those of a change of name wait for no trigger."""
+        """Whether the removals are certain. The removals of a rename always are, since they need no trigger."""
         return self.sure or self.renames
 
     @property

@@ -4,7 +4,7 @@ One step may give many: `apt: {name: nginx}` reports nginx, and each dependency 
 a claim, which holds all that is needed to check or remove the resource without the playbook: the module, its arguments,
 and its route.
 
-A step that no undo can take back, such as a command, gets a report too, although it has no resource (`action_report`).
+A step that cannot be undone, such as a command, gets a report too, although it has no resource (`action_report`).
 """
 
 from __future__ import annotations
@@ -106,7 +106,7 @@ def action_digest(step: Step, codec: RowCodec) -> str:
 
 
 def action_report(stack: str, host: str, step: Step, codec: RowCodec) -> Report:
-    """Return the report of a step that no undo can take back."""
+    """Return the report of a step that cannot be undone."""
     args = {} if step.private else step.arguments or {}
     resource = Resource(
         id=ResourceId(ACTION, short_name(step.action)),
@@ -115,7 +115,7 @@ def action_report(stack: str, host: str, step: Step, codec: RowCodec) -> Report:
         needs=tuple(ResourceId("path", path) for path in paths_named(args)),
         writes=tuple(paths_in({"creates": (step.arguments or {}).get("creates")})),
     )
-    task = replace(step, key="", route={})
+    task = replace(step, key="", route={})  # the items of a loop share one claim
     fields = {"secret": step.secret, "place": task_place(task) if step.private else ""}
     claim = _claim(stack, host, task, Call(module=step.action, args={}), fields)
     return Report(key=key_of(host, step, resource), claim=claim, resource=resource)

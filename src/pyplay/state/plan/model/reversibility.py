@@ -1,4 +1,4 @@
-"""What a plan knows about whether `pyplay undo` can take a change back."""
+"""What a plan knows about whether `pyplay undo` can revert a change."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 def why_irreversible(resource: Resource) -> str:
-    """Return what `pyplay undo` could not bring back after a task has changed `resource`, or ""."""
+    """Return what `pyplay undo` could not restore after a task has changed `resource`, or ""."""
     kind = kind_of(resource.id.kind)
     if loss := resource.kept.get("loss"):
         return str(loss)
@@ -22,15 +22,15 @@ def why_irreversible(resource: Resource) -> str:
         return "the installed version is not in any repository"
     if resource.change is Change.UPDATE and (kind.saves_nothing or resource.kept.get("recursive")):
         return "changes to existing files are not backed up, including later tasks' edits to them"
-    can_return = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
-    is_in_file = any(path == resource.id.file for path in resource.writes)
-    if resource.change is Change.REMOVE and not can_return and not is_in_file:
+    can_be_restored = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
+    is_in_file = resource.id.file in resource.writes
+    if resource.change is Change.REMOVE and not can_be_restored and not is_in_file:
         return "pyplay keeps no backup of this resource"
     return ""
 
 
 def is_saved(path: Resource) -> bool:
-    """Whether the ledger gets what is needed to bring back `path`, which is removed or overwritten."""
+    """Whether the ledger gets what is needed to restore `path`, which is removed or overwritten."""
     path_type = (path.before or {}).get("type")
     if path_type == "link":
         return True
@@ -38,7 +38,7 @@ def is_saved(path: Resource) -> bool:
 
 
 def tasks_with_undo(plan: Plan) -> set[tuple[str, str]]:
-    """Return the host and address of each task that an undo can take back whole, as far as `plan` knows."""
+    """Return the host and address of each task that an undo can revert completely, as far as `plan` knows."""
     steps = [(name, step) for name, host in plan.hosts.items() for step in host.steps]
     without_undo = {(name, step.address) for name, step in steps if not _has_undo(step)}
     return {(name, step.address) for name, step in steps} - without_undo

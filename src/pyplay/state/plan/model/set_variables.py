@@ -24,7 +24,8 @@ class SetVariables:
 def add_set_variables(by_host: defaultdict[str, SetVariables], result: TaskResult) -> None:
     """Add the facts and variables that `result` sets to `by_host`."""
     if result.register or result.register_vars:
-        by_host[result.host].counts.update(map(str.__str__, result.register_vars or [result.register or ""]))
+        registered = result.register_vars or [result.register or ""]
+        by_host[result.host].counts.update(map(str.__str__, registered))
     if not result.store:
         return
     for host, facts in result.store.get("facts", {}).items():

@@ -25,13 +25,13 @@ OF_PATHS = (STAT, LISTING, CONTENT, IS_LINK, "readlink", "realpath", "ismount")
 VARIABLE = "variable"
 """The kind of record for the environment."""
 CLOCK = "clock"
-"""The kind of record for the time. If its subject is the key of a lookup's record, that lookup only tells the time."""
+"""The kind of record for the time. Its subject may be the key of another record, which then holds only the time."""
 SUPPLIED = "supplied"
-"""In a revision, the kind of record for a directory or file that belongs to it, with the time of its plan in ns."""
+"""The kind of record that names a directory or file of a revision. It holds the time of the plan, in nanoseconds."""
 OUTPUT = "output"
-"""In a revision, the kind of record for a path that its own tasks write. That is read from disk."""
+"""The kind of record that names a path which the tasks of a revision write. Such a path is read from disk."""
 COMMIT = "commit"
-"""In a revision, the kind of record for its repository, with the commit that was checked out."""
+"""The kind of record that names the repository of a revision. It holds the commit that was checked out."""
 
 
 class FileStatus(NamedTuple):
@@ -106,7 +106,8 @@ class Snapshot:
         """Return `records`, and the same kinds for `sources`. A `SourceFile` stands for content that is not kept."""
         records: dict[str, Any] = {}
         for path, source in self.sources.items():
-            records[f"{STAT} {path}"], records[f"{IS_LINK} {path}"] = source.status, False  # `records` has the links
+            records[f"{STAT} {path}"] = source.status
+            records[f"{IS_LINK} {path}"] = False  # for a link, `self.records` overrides this
             if source.names is not None:
                 records[f"{LISTING} {path}"] = source.names
             elif source.digest:

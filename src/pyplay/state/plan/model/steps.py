@@ -6,7 +6,7 @@ and each call the resources that the host reported, with their state before and 
 `predict` makes the steps, `render` shows them, and `apply` checks the real calls against them. Applies and recorded
 runs describe what they have done as steps, too, so the ledger is written from one kind of data.
 
-A plan that was made with a ledger also has a `Basis`: the state of the ledger on which it rests.
+A plan that was made with a ledger also has a `Basis`: the state of the ledger on which it is based.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ class Call:
     resources: tuple[Resource, ...] = ()
     failed: bool = False
     secret: tuple[str, ...] = ()  # the arguments that the ledger stores encrypted
-    binding: str = ""  # see `Claim.binding`. In a plan, whose steps are shared, only `Step.probes` have it.
+    binding: str = ""  # see `Claim.binding`. In a plan, whose steps are shared, only `Undecided.probes` have it.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -128,7 +128,7 @@ class Outlook:
             now. They are only displayed.
         declared: All the resources that an undecided step would manage if it ran now. Empty if that is unknown.
         expected: What the step does if the host stays as it is now. None if that is unknown, or if `verdict` says it.
-        assumed: `preview` or `expected` rests on the present value of something that an earlier step may change.
+        assumed: `preview` or `expected` is based on the present value of something that an earlier step may change.
         is_outdated: The step uses a value that an earlier step is expected to change.
         follows: For a step that is expected to do nothing, the earlier task that may give it work after all.
         removes: The step is undecided, and may remove something if it runs.
@@ -198,7 +198,7 @@ class Step:
             For example, a restart moves a cluster's leader, or a new database is replicated.
         follows_work: The step gathers facts after a task that may change something on any machine.
         ran: The plan has run the step for real, since it only reads.
-        irreversible: No undo takes back what the step changes, as with a command.
+        irreversible: The step cannot be undone, like a command.
         private: The task has `no_log`.
         open_ended: The step may include tasks or set variables that the plan does not know about, as an include with
             an unknown file name does. In an apply, it marks a task that has run without being compared with the plan.
@@ -280,7 +280,7 @@ class Step:
     def managed(self) -> list[Resource]:
         """The resources that the task names and manages.
 
-        Resources that it only reads, or affects without naming them, are left out.
+        Resources that it only reads, or affects without naming them, are excluded.
         """
         return [resource for resource in self.resources if resource.change is not Change.READ and not resource.implied]
 
@@ -359,7 +359,7 @@ def only_refreshes(resources: Iterable[Resource]) -> bool:
 
 
 def only_changes_caches(calls: Iterable[Call]) -> bool:
-    """Whether `calls` have reported changes, and all are only to caches, judging by each module's `cache_options`."""
+    """Whether `calls` have reported changes, and all are only to caches, according to each module's `cache_options`."""
     changing = [call for call in calls if call.changed]
     for call in changing:
         has_found_no_change = call.resources and not any(each.changes for each in call.resources)
@@ -509,7 +509,7 @@ class Plan:
 
     @property
     def in_full(self) -> Plan:
-        """The plan with all the steps of those hosts."""
+        """The plan as it would be without `--skip-unchanged`: the skipped hosts have all their steps."""
         hosts = {name: replace(host, steps=host.skipped.steps) for name, host in self.hosts.items() if host.skipped}
         return replace(self, hosts={**self.hosts, **hosts}) if hosts else self
 

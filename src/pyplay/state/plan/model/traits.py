@@ -116,7 +116,7 @@ def _may_be_set(option: Any) -> bool:
 
 
 def may_ask_server(task: Task, args: ModuleOptions) -> bool:
-    """Whether `task` may ask a server, even in check mode. Any third-party code may."""
+    """Whether `task` may contact a server, even in check mode. Any third-party code may."""
     action = traits_of(task.resolved_action)
     has_url = any(isinstance(value, str) and "://" in value for value in _values_of(args))
     names_url = has_url and not (action.exact_check or action.whole_file)

@@ -64,9 +64,10 @@ def lists_logins(resource: ResourceId) -> bool:
 
 
 def public_syntax(resources: Iterable[ResourceId]) -> re.Pattern[str]:
-    """Return the syntax of the lines that are public in each of `resources`. A public key is so in any file."""
+    """Return the syntax of the lines that are public in each of `resources`. The default is that of keys."""
     syntaxes = set(map(_syntax_of, resources))
-    return (len(syntaxes) == 1 and syntaxes.pop()) or _PUBLIC_KEY
+    shared_syntax = syntaxes.pop() if len(syntaxes) == 1 else None
+    return shared_syntax or _PUBLIC_KEY
 
 
 def public_line(line: str, syntax: re.Pattern[str]) -> str:

@@ -62,37 +62,37 @@ class ShownArguments:
         self._hide = hide
         self._traits = traits_of(step.action)
         self._table = builtin_table(self._traits.name)  # its `names` map each alias to the option's main name
-        self._given = step.arguments or step.shown.arguments or {}
+        self._arguments = step.arguments or step.shown.arguments or {}
         self._subject = self._subject_option()  # the name of the argument that the title shows
 
     def _subject_option(self) -> str:
         """Return the name of the argument that best says what the task acts on, or "" if there is none."""
         candidates: list[str] = list(SUBJECTS)
         if self._traits.contacts_host:
-            required = [name for name in self._given if self._option(name).get("required")]
+            required = [name for name in self._arguments if self._option(name).get("required")]
             candidates += sorted(required, key=self._position)
-        candidates += [alias for alias in self._given if self._table.names.get(alias) in SUBJECTS]
-        return next((name for name in candidates if self._given.get(name)), "")
+        candidates += [alias for alias in self._arguments if self._table.names.get(alias) in SUBJECTS]
+        return next((name for name in candidates if self._arguments.get(name)), "")
 
     def subject(self) -> str:
         """Return a short description of what the task acts on, such as `nginx (present)`."""
         if not self._subject:  # such as apt with update_cache
             return self._hide(", ".join(self._in_subject()))
         if self._subject in SUBJECTS and not self._step.shown.no_log_options.get(self._subject):
-            value = _with_known_parts(self._given[self._subject])
+            value = _with_known_parts(self._arguments[self._subject])
         else:
             value = self._shown(self._subject)
         words = list(value) if is_list(value) else [value]
         if "state" in self._in_subject()[1:]:
-            words.append(f"({self._given['state']})")
+            words.append(f"({self._arguments['state']})")
         return mask_logins(self._hide(" ".join(map(str, words)).strip()))
 
     def requested(self, resource: Resource) -> dict[str, Any]:
-        """Return what the task asks of those attributes of `resource` whose full value is not known."""
+        """Return what the task declares for those attributes of `resource` whose full value is not known."""
         if resource.implied:
             return {}
         unknown = set(resource.unknown) - DIGESTS
-        names = {self._table.names.get(name, ""): name for name, value in self._given.items() if value is not None}
+        names = {self._table.names.get(name, ""): name for name, value in self._arguments.items() if value is not None}
         return {attribute: self._shown(name) for attribute, name in names.items() if attribute in unknown}
 
     def others(self, *, with_text: bool) -> dict[str, Any]:
@@ -119,7 +119,7 @@ class ShownArguments:
             with_text = False
 
         arguments: dict[str, Any] = {}
-        for name in self._given:
+        for name in self._arguments:
             if name in already_shown or self._is_default(name):
                 continue
             if with_text or not self._may_be_text(name):
@@ -133,8 +133,8 @@ class ShownArguments:
     def _in_subject(self) -> list[str]:
         """Return the names of the arguments that `subject` shows."""
         if not self._subject:
-            return [name for name, flag in self._given.items() if flag is True and not self._traits.is_third_party]
-        has_state = self._subject != "state" and isinstance(self._given.get("state"), str)
+            return [name for name, flag in self._arguments.items() if flag is True and not self._traits.is_third_party]
+        has_state = self._subject != "state" and isinstance(self._arguments.get("state"), str)
         return [self._subject, "state"] if has_state else [self._subject]
 
     def _shown_by(self, resources: Sequence[Resource]) -> set[str]:
@@ -145,7 +145,7 @@ class ShownArguments:
         if not resources:
             return set()
         # With `recurse`, a mode that is right for the directory may still be new for its files.
-        affects_more_files = self._traits.observed and not self._traits.is_observed(self._given)
+        affects_more_files = self._traits.observed and not self._traits.is_observed(self._arguments)
         shown_attributes = set[str]()
         shown_values = {"present"}
         if any(resource.changes for resource in resources):
@@ -163,13 +163,13 @@ class ShownArguments:
         shown = set[str]()
         if self._table.names.get(self._subject) in ("dest", "path"):
             shown.add(self._subject)  # the resource has the real path, which may be spelled differently
-        for name, value in self._given.items():
+        for name, value in self._arguments.items():
             values = value if is_list(value) else [value]
             is_value_shown = values and shown_values.issuperset(map(str, values))
             if is_value_shown or self._table.names.get(name, name) in shown_attributes:
                 shown.add(name)
         # An argument with an unknown value counts as shown only if the resources were previewed with present values.
-        return {name for name in shown if self._step.outlook.assumed or is_known(self._given[name])}
+        return {name for name in shown if self._step.outlook.assumed or is_known(self._arguments[name])}
 
     def _may_be_text(self, name: str) -> bool:
         return self._option(name).get("type") != "bool" and self._table.names.get(name) not in _FILE_OPTIONS
@@ -184,7 +184,7 @@ class ShownArguments:
         return list(self._table.options).index(self._table.names[name])
 
     def _value(self, name: str) -> Any:
-        value = _with_known_parts(self._given[name])
+        value = _with_known_parts(self._arguments[name])
         if name.endswith("mode") and type(value) is int:  # YAML has read 0644 as a number
             return f"{value:04o}"
         flag = read_boolean(value) if self._option(name).get("type") == "bool" else None
@@ -197,7 +197,7 @@ class ShownArguments:
         option = self._option(name)
         value = self._hide(self._value(name))
         if self._traits.is_third_party:
-            return self._without_likely_secrets(name, value, self._given)
+            return self._without_likely_secrets(name, value, self._arguments)
         is_secret = option.get("no_log") if option else may_be_secret(name)
         # `confidential` options often hold a password, although they lack `no_log`.
         if is_secret or self._table.names.get(name) in self._traits.confidential:
@@ -206,8 +206,10 @@ class ShownArguments:
 
     def _public_text(self, name: str) -> str:
         """Return the public lines of an argument that holds text of a private file."""
-        text, syntax = str(self._hide(self._value(name))), syntax_of_step(self._step)
-        if self._traits.name == "cron" and read_boolean(self._given.get("env", False)) is False:
+        text = str(self._hide(self._value(name)))
+        syntax = syntax_of_step(self._step)
+        if self._traits.name == "cron" and read_boolean(self._arguments.get("env", False)) is False:
+            # A `job` is only the command, but the syntax is that of a whole line.
             return public_line(_ANY_SCHEDULE + text, syntax).removeprefix(_ANY_SCHEDULE)
         lines = (public_line(line, syntax) or _NOT_SHOWN for line in text.splitlines())
         return "\n".join(line for line, _ in groupby(lines)) or _NOT_SHOWN

@@ -40,7 +40,7 @@ def halting_result(lines: Sequence[str]) -> Result:
 
 
 def has_same_state(approved: Call, observed: Sequence[Resource]) -> bool:
-    """Whether the host is as the plan found it, so that a mismatch must come from what the task asks for."""
+    """Whether the host is as the plan found it, so that a mismatch must come from what the task declares."""
     actual = {resource.id: resource.before for resource in observed}
     for planned in approved.resources:
         ignored = ignored_attributes(approved, planned)

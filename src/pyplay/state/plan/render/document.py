@@ -57,7 +57,7 @@ if TYPE_CHECKING:
 FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
 HIDDEN = "(hidden by no_log)"
-NO_WAY_BACK = "the module does not support undo"
+NO_UNDO_SUPPORT = "the module does not support undo"
 _OMITTED = object()
 
 
@@ -178,7 +178,7 @@ def _step(
 
     def describe_change(resource: Resource) -> ResourceDocument:
         described = describe(resource)
-        if _may_stay(step, resource):
+        if _may_be_unchanged(step, resource):
             described["change"] = "none"
         return described
 
@@ -238,8 +238,8 @@ def _step(
     return _without_omitted(document)
 
 
-def _may_stay(step: Step, resource: Resource) -> bool:
-    """Whether `resource` is a file whose new content is unknown, and nothing that is known says that it changes."""
+def _may_be_unchanged(step: Step, resource: Resource) -> bool:
+    """Whether `resource` is a file whose new content is unknown, and may equal what it has now."""
     if not may_keep_content(resource) or step.is_uncertain or step.replacement or resource.id in step.recreated:
         return False
     is_updated_now = step.outlook.is_outdated or any(
@@ -249,6 +249,7 @@ def _may_stay(step: Step, resource: Resource) -> bool:
 
 
 def _may_be_empty(diff: Mapping[str, Any]) -> bool:
+    """Whether the new text of `diff` may turn out to equal the old one, once its unknown parts are known."""
     before, after = diff.get("before"), diff.get("after")
     return not (isinstance(before, str) and isinstance(after, str)) or may_become(after, before)
 
@@ -301,7 +302,7 @@ def _diff_texts(
     for key, step in steps.items():
         writer = Writer(step.action, step.arguments)
         diffs = [without_unknown_deletions(diff) for diff in _informative_diffs(step)]
-        if key in private:
+        if key in private:  # its lines are only counted, unless some are public
             texts[key] = diff_text(diffs)
         if key not in private or public_changes(texts[key], syntax_of_step(step)):
             texts[key] = diff_text(hide([files.shown(diff, writer) for diff in diffs]))
@@ -358,7 +359,7 @@ def _resource(
         "implied": resource.implied,
         "attributes": [],
     }
-    # `kept` is the undo data. Its key "loss" says what no undo brings back.
+    # `kept` is the undo data. Its key "loss" says what no undo can restore.
     loses_content = has_ledger and resource.kept.get("content") is False  # the old content cannot be saved for undo
     exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
@@ -368,7 +369,7 @@ def _resource(
     elif (exists_now or "loss" in resource.kept) and has_ledger and (reason := why_irreversible(resource)):
         described["irreversible"] = reason
     elif has_ledger and lacks_undo and resource.changes:
-        described["irreversible"] = NO_WAY_BACK
+        described["irreversible"] = NO_UNDO_SUPPORT
     if hide is None:
         return described
     attributes = _changing_attributes(resource, arguments.requested(resource), files, hide) if resource.changes else []
@@ -407,7 +408,7 @@ def _changing_attributes(
 
 
 def _loss(path: Resource, *, has_ledger: bool) -> LossDocument:
-    """Describe what goes when `path` is removed or overwritten. `pyplay undo` restores a link, and saved content."""
+    """Describe what is lost when `path` is removed or overwritten."""
     kind = (path.before or {}).get("type")
     contents = path.contents or {}  # of a directory
     counts: DirectoryContents = {}
@@ -429,7 +430,7 @@ def _totals(host: HostPlan) -> Totals:
                 counts["remove"] += sum(removal.changes for removal in step.replacement.removals)
         if step.verdict in (Verdict.NONE, Verdict.CHANGE):
             resources = (each for each in step.resources if each.change is not Change.READ)
-            changes = [Change.NONE if _may_stay(step, each) else step.change_of(each) for each in resources]
+            changes = [Change.NONE if _may_be_unchanged(step, each) else step.change_of(each) for each in resources]
             changes = changes or [Change.NONE]  # a step without resources counts once
             counts.update(total_of(change, settled=step.settled) for change in changes)
         elif step.counts_as_work:  # an action or an undecided step, unless it is harmless

@@ -1,7 +1,7 @@
 """Print the output of `pyplay drift` as text. The input is the data that `pyplay drift --json` prints.
 
 A resource whose read has failed is listed with `?`, so that it is not taken for one without drift. One that can never
-be read is only counted, unless `-v` asks for it.
+be read is only counted, except with `-v`.
 """
 
 from __future__ import annotations
@@ -89,6 +89,7 @@ def _advice(document: JsonObject) -> Iterator[str]:
 
 def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: bool) -> Iterator[Line]:
     def listed(changes: Sequence[JsonObject]) -> list[JsonObject]:
+        """Without -v, the changes of a regular run are only summarized, by `_run_line`."""
         return [change for change in changes if lists_all or not change.get("run")]
 
     if result["status"] != "probed":
@@ -159,8 +160,10 @@ def _with_certificates_joined(changes: Sequence[JsonObject]) -> Iterator[JsonObj
 def _unmanaged_lines(change: JsonObject, *, lists_all: bool) -> Iterator[Line]:
     sign, colour = _CHANGE_SIGNS[change["change"]]
     task = ""
-    if change["written_by"] or change["beside"]:
-        task = f"written by {change['written_by']}" if change["written_by"] else f"beside {change['beside']}"
+    if change["written_by"]:
+        task = f"written by {change['written_by']}"
+    elif change["beside"]:
+        task = f"beside {change['beside']}"
     text = f"unmanaged {change['summary']}" if change["kind"] == "file" else f"unmanaged: {change['summary']}"
     if change["kind"] == "package" and change["side_effects"] and not lists_all:
         text += f", with {pluralize(len(change['side_effects']), 'other change')}; -v lists them"
@@ -172,12 +175,16 @@ def _unmanaged_lines(change: JsonObject, *, lists_all: bool) -> Iterator[Line]:
 def _upgrade_lines(upgrade: JsonObject, *, lists_all: bool) -> Iterator[Line]:
     packages, files = upgrade["packages"], upgrade["files"]
     versions = [f"{each['name']} {each['old'] or '(none)'} -> {each['new'] or '(none)'}" for each in packages]
-    parts = versions if len(packages) < 2 else [join_names([each["name"] for each in packages], 3)]
+    if len(packages) > 1:  # the title only names them, and their versions follow below it
+        parts = [join_names([each["name"] for each in packages], 3)]
+        details = [*versions, *files]
+    else:
+        parts = versions
+        details = files
     if files:
-        parts = [*parts, f"{pluralize(len(files), 'file')} changed"]
-    details = [*(versions if len(packages) > 1 else ()), *files]
+        parts.append(f"{pluralize(len(files), 'file')} changed")
     if details and not lists_all:
-        parts = [*parts, "-v lists them"]
+        parts.append("-v lists them")
     day = f" on {upgrade['began'][:10]}" if upgrade["began"] else ""
     yield title("~", f"package upgrade{day}: {'; '.join(parts)}", "")
     if lists_all:

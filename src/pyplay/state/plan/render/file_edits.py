@@ -29,7 +29,7 @@ class _Patch(NamedTuple):
 
     Attributes:
         old: The old lines that it shows.
-        deleted: The numbers of those that go.
+        deleted: The numbers of those that it deletes.
         added: The new lines, by the number of the old line that they follow.
     """
 
@@ -68,7 +68,7 @@ def _edited_path(step: StepDocument) -> str:
         return ""
     resources = _changing(step)
     edits = [resource for resource in resources if resource["kind"] in _EDITS]
-    # An edit that no undo takes back, or that puts back drift, keeps a paragraph of its own.
+    # An edit that cannot be undone, or that reverts drift, keeps a paragraph of its own.
     if len(edits) != 1 or edits[0].get("irreversible") or edits[0]["cause"] in ("drift", "both"):
         return ""
     path, has_selector, _ = edits[0]["id"].partition("#")

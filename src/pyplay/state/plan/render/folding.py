@@ -1,9 +1,9 @@
 """Show the many similar resources of one task as one, so that a tree of files does not fill a plan's text.
 
-Copying 300 new files gives one line: `+ path /srv/www/… (300 alike; -v lists them)`.
+Copying 300 new files gives one line: `+ path /srv/www/… (300 similar; -v lists them)`.
 
 Resources are similar if they get the same change with the same attributes. Unless they are new files, they also need
-the same diff and arguments. Removals are never folded. The input and the output are steps of the plan's document.
+the same diff and arguments. Removals are never collapsed. The input and the output are steps of the plan's document.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
 
 
-MAX_UNFOLDED = 10
+_MAX_LISTED = 10
 _FILE_HEADER = re.compile(r"^(?=--- before.*\n\+\+\+ after)", re.MULTILINE)
 _NEW_FILE = re.compile(r"--- before\n")
 
@@ -46,9 +46,9 @@ def folded(steps: Sequence[StepDocument]) -> Iterator[StepDocument]:
         for split in split_steps:
             for key, resource in split.resources:
                 similar[key].append(resource)
-        large_sets = {key: resources for key, resources in similar.items() if key and len(resources) > MAX_UNFOLDED}
-        folded_steps = [_fold(split, large_sets) for split in split_steps]
-        yield from _without_repeated_errors([step for step in folded_steps if step])
+        large_sets = {key: resources for key, resources in similar.items() if key and len(resources) > _MAX_LISTED}
+        collapsed_steps = [_collapse(split, large_sets) for split in split_steps]
+        yield from _without_repeated_errors([step for step in collapsed_steps if step])
 
 
 def _split(step: StepDocument) -> _SplitStep:
@@ -89,13 +89,13 @@ def _similarity_key(step: StepDocument, resource: ResourceDocument, diffs: Mappi
     return json.dumps([*same, step["settled"], bodies, arguments])
 
 
-def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[ResourceDocument]]) -> StepDocument | None:
+def _collapse(split: _SplitStep, large_sets: Mapping[str, Sequence[ResourceDocument]]) -> StepDocument | None:
     """Return the step without the resources that another one stands for, or None if none is left.
 
-    The first resource of each of the `large_sets` stands for all. The content of folded new files is not shown.
+    The first resource of each of the `large_sets` stands for all. The content of collapsed new files is not shown.
     """
-    folded_resources = [resource for key, resource in split.resources if key in large_sets]
-    if not folded_resources:
+    collapsed = [resource for key, resource in split.resources if key in large_sets]
+    if not collapsed:
         return split.step
     resources: list[ResourceDocument] = []
     diffs: list[str] = []
@@ -110,11 +110,11 @@ def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[ResourceDocument]
                 diffs += split.diffs.get(resource["id"], ())
     if not resources:
         return None
-    folds_new_files = any(resource["change"] == "create" for resource in folded_resources)
+    has_new_files = any(resource["change"] == "create" for resource in collapsed)
     for text in split.diffs.get("", ()):
-        if not (folds_new_files and _NEW_FILE.match(text)):
+        if not (has_new_files and _NEW_FILE.match(text)):
             diffs.append(text)
-    arguments = {} if folds_new_files else split.step.get("arguments", {})  # each has its own source
+    arguments = {} if has_new_files else split.step.get("arguments", {})  # each has its own source
     return {**split.step, "resources": resources, "arguments": arguments, "diff": "".join(diffs)}
 
 
@@ -128,7 +128,7 @@ def _without_repeated_errors(steps: Sequence[StepDocument]) -> Iterator[StepDocu
     """Yield the steps of one task. If many of its items have errors that are tolerated, the first stands for all."""
     errors = [step for step in steps if step["verdict"] == "tolerated"]
     for step in steps:
-        if step["verdict"] != "tolerated" or len(errors) <= MAX_UNFOLDED:
+        if step["verdict"] != "tolerated" or len(errors) <= _MAX_LISTED:
             yield step
         elif step is errors[0]:
             yield {**step, "subject": f"{step['subject']} and {len(errors) - 1:,} more; -v lists them"}

@@ -1,7 +1,7 @@
 """The lines of a plan, of drift or of a list of removals, before those of several hosts are merged.
 
 They form paragraphs: a title, such as `~ path /etc/motd  [Greet]`, with its details and remarks below it. Each line
-knows its `Kind`, by which `merging` and `sections` decide what they may join or leave out.
+knows its `Kind`, by which `merging` and `sections` decide what they may join or omit.
 """
 
 from __future__ import annotations

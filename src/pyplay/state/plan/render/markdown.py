@@ -1,7 +1,7 @@
 """Write a plan or a list of drift as Markdown that fits one comment on a pull request.
 
-The summary comes first. The details are the lines of the text output, in folded code blocks. Names and diffs come from
-hosts, so they appear only in code blocks or as escaped HTML, where they cannot add links, images or mentions.
+The summary comes first. The details are the lines of the text output, in collapsed code blocks. Names and diffs come
+from hosts, so they appear only in code blocks or as escaped HTML, where they cannot add links, images or mentions.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ def write_drift(document: JsonObject, output: Output) -> None:
 def _write(output: Output, write_as_text: Callable[[Output], list[str]], command: str) -> None:
     """Capture what `write_as_text` writes, and write it as Markdown. `command` shows what does not fit.
 
-    `write_as_text` returns the lines that sum up its text. They come first, and are not folded.
+    `write_as_text` returns the lines that sum up its text. They come first, and are not collapsed.
     """
     captured: list[str] = []
     closing_lines = write_as_text(replace(output, out=captured.append, colour=False))
@@ -95,7 +95,7 @@ def _blocks(lines: Sequence[str]) -> list[tuple[str, list[str]]]:
 
 
 def _by_importance(blocks: Sequence[tuple[str, list[str]]]) -> list[tuple[str, list[str]]]:
-    """Give up the order of the tasks: join the blocks of the same hosts, and put removals and failures first."""
+    """Join the blocks of the same hosts, and put removals and failures first. This loses the order of the tasks."""
     joined: dict[str, list[str]] = {}
     for title, body in blocks:
         joined.setdefault(title, []).extend(body)

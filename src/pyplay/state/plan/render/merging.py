@@ -1,8 +1,8 @@
-"""Merge the paragraphs of many hosts, so that each change is there once. Nothing is left out here.
+"""Merge the paragraphs of many hosts, so that each change is there once. Nothing is omitted here.
 
-A paragraph is a title, such as `~ path /etc/app.conf`, with the lines below it. Say that it has `+port=80` on most
-hosts and `+port=81` on one, and is otherwise the same. The two variants then become one `MergedParagraph`. Each of its
-rows holds the lines that hosts have at one position, so one row holds both ports, each with its hosts.
+A paragraph is a title, such as `~ path /etc/app.conf`, with the lines below it. If it has `+port=80` on most hosts
+and `+port=81` on one, and is otherwise the same, the two variants become one `MergedParagraph`. Each of its rows
+holds the lines that hosts have at one position, so one row holds both ports, each with its hosts.
 
 First, the paragraphs of all hosts are matched by their titles. Then each variant of a paragraph is compared with the
 most common ones, line by line. No two hosts are compared otherwise, so the work is linear in the hosts.
@@ -129,8 +129,8 @@ def _keys(titles: Sequence[HostLines]) -> list[list[Hashable]]:
         hosts_with_own_title.update({_task_key(title) for title in text.lines if host_counts[title] == 1})
 
     def key_of(title: Line) -> Hashable:
-        goes_by_task = host_counts[title] == 1 and hosts_with_own_title[_task_key(title)] > MAX_SPELLED_OUT
-        return _task_key(title) if goes_by_task else title
+        is_matched_by_task = host_counts[title] == 1 and hosts_with_own_title[_task_key(title)] > MAX_SPELLED_OUT
+        return _task_key(title) if is_matched_by_task else title
 
     return [list(_numbered(map(key_of, text.lines))) for text in titles]
 

@@ -5,8 +5,8 @@ A paragraph is a title with its details below it. The title has a sign, a resour
     ~ path /etc/motd  [Greet]
         mode: 0644 -> 0600
 
-The output and the manual call that an "entry". With -v, each step is shown in full. Otherwise `_brief_lines` leaves out
-and joins what a reader does not need. It goes by these keys of a step:
+The output and the manual call that an "entry". With -v, each step is shown in full. Otherwise `_brief_lines` omits or
+joins what a reader does not need. It uses these keys of a step:
 
 - `harmless`: it counts as no change, even if it runs, like an undecided `stat`.
 - `quiet`: it is expected to change nothing, although that is not certain, like a correct file after a command.
@@ -32,7 +32,7 @@ from pyplay.report.failures import plain_message
 from pyplay.report.places import line_of
 from pyplay.state.plan.model.traits import TEMPORARY_PATH
 from pyplay.state.plan.render.access_lines import controls_access
-from pyplay.state.plan.render.document import NO_WAY_BACK
+from pyplay.state.plan.render.document import NO_UNDO_SUPPORT
 from pyplay.state.plan.render.file_edits import joined_edits
 from pyplay.state.plan.render.folding import folded
 from pyplay.state.plan.render.lines import INDENT, Kind, Line, detail, diff_lines, remark, title
@@ -86,7 +86,7 @@ _EFFECT_REASONS = ("the effect of '{}'", "what '{}' does")  # plans saved by ear
 _CURRENTLY = "; currently: "  # in a reason, it precedes the error that the task has on the host as it is now
 _MAX_ARGUMENT = 1000  # characters, without -v
 _WIDTH = 150  # of a line that lists packages or arguments
-_MANY = 3
+_MIN_SHARING = 3  # steps, for their condition to get a line of its own
 _AND = " and "
 
 
@@ -103,7 +103,7 @@ class Paragraphs:
     def of_group(self, group: GroupDocument) -> Iterator[Line]:
         """Yield the paragraphs of `group`. If its hosts were not planned to the end, show what stopped them."""
         steps = list(group["steps"])
-        # Only the last failure can have stopped the host. The host went on after the others, so they were tolerated.
+        # Only the last failure can have stopped the host. It continued after the others, so they were tolerated.
         failures = [position for position, step in enumerate(steps) if step["verdict"] == "failure"]
         is_planned = group["status"] == "planned"
         fatal = failures.pop() if failures and not is_planned else None
@@ -169,7 +169,7 @@ class Paragraphs:
         details = [line for line in below if not line.text.startswith(f"{INDENT}depends on ")]
         is_repeated = bool(details) and self._details.get(head) == details
         self._details[head] = details
-        # An `exact` line, such as one about a removal, is never shortened or left out.
+        # An `exact` line, such as one about a removal, is never shortened or omitted.
         if not is_repeated or any(line.exact for line in paragraph):
             return paragraph
         return [head._replace(text=f"{head.text}, as above"), *(line for line in below if line not in details)]
@@ -221,7 +221,7 @@ class Paragraphs:
             yield from self._undecided_lines(step)
             is_third_party = traits_of(step["module"]).is_third_party
             if step.get("irreversible") and is_third_party and "preview" not in step:
-                yield detail(f"cannot be undone: {NO_WAY_BACK}")
+                yield detail(f"cannot be undone: {NO_UNDO_SUPPORT}")
         edits = (", ".join(self._argument_texts(arguments)) for arguments in step.get("edits", ()))
         yield from map(detail, dict.fromkeys(edits))
         if self._is_brief:
@@ -250,7 +250,7 @@ class Paragraphs:
         self, resources: list[ResourceDocument], step: StepDocument, task_label: str
     ) -> Iterator[Line]:
         """Yield a title for each of `resources`, with the step's arguments after the last one that it names."""
-        own, pulled_in = self._without_dependencies(resources)
+        own, dependencies = self._without_dependencies(resources)
         named = [resource for resource in own if not resource["implied"]] or own
         unsettled_kind = _kind_if_unchanged_now(step)
         for resource in own:
@@ -267,23 +267,23 @@ class Paragraphs:
             if resource is named[-1]:
                 names_packages = self._is_brief and resource["kind"] == "package"
                 yield from self._argument_lines(step, without=("name", "pkg") if names_packages else ())
-                yield from _dependency_lines(pulled_in)
+                yield from _dependency_lines(dependencies)
 
     def _without_dependencies(
         self, resources: list[ResourceDocument]
     ) -> tuple[list[ResourceDocument], list[ResourceDocument]]:
         """Split `resources` into those that get a line each, and the new packages that these pull in."""
         own: list[ResourceDocument] = []
-        pulled_in: list[ResourceDocument] = []
+        dependencies: list[ResourceDocument] = []
         for each in resources:
             is_dependency = each["kind"] == "package" and each["implied"] and each["change"] == "create"
             if is_dependency and self._is_brief:
-                pulled_in.append(each)
+                dependencies.append(each)
             else:
                 own.append(each)
         if not own:
             return resources, []
-        return own, pulled_in
+        return own, dependencies
 
     def _argument_lines(self, step: StepDocument, without: Sequence[str] = ()) -> list[Line]:
         arguments = {name: value for name, value in step.get("arguments", {}).items() if name not in without}
@@ -312,7 +312,7 @@ class Paragraphs:
         changing = [resource for resource in step.get("preview", ()) if resource["change"] != "none"]
         if "preview" in step and not changing:
             yield detail("if run now: no changes")
-        own, pulled_in = self._without_dependencies(changing)
+        own, dependencies = self._without_dependencies(changing)
         for resource in own:
             # A removal gets its line below instead, which says what is lost.
             if not (resource["change"] == "remove" and "may_remove" in step):
@@ -320,7 +320,7 @@ class Paragraphs:
                 name, lines = described(resource, step, is_brief=self._is_brief)
                 yield Line(f"{INDENT}if run now: {sign} {name}", exact="-" in sign)
                 yield from lines
-        yield from _dependency_lines(pulled_in)
+        yield from _dependency_lines(dependencies)
         for resource in step.get("may_remove", ()):
             if "loss" in resource:
                 yield Line(f"{INDENT}if run, removes {format_loss(resource['loss'])}", exact=True)
@@ -458,7 +458,7 @@ def by_shared_condition(steps: Iterable[StepDocument]) -> Iterator[tuple[str, li
     """
     for condition, adjacent in groupby(steps, lambda step: _conditions_of(step)[0]):
         group = list(adjacent)
-        if not condition or len(group) < _MANY:
+        if not condition or len(group) < _MIN_SHARING:
             yield "", group
             continue
         all_run = all(step.get("expected") == "runs" for step in group)

@@ -57,7 +57,7 @@ class PlanText:
             self._output.line(line)
 
     def write_paragraphs(self, document: PlanDocument) -> list[str]:
-        """Write the plan without its overview and the lines that sum it up, and return the latter."""
+        """Write the plan without its overview and the lines that sum it up, and return those closing lines."""
         orphans: OrphansDocument = {**document["orphans"], "host_groups": document.get("host_groups", {})}
         orphans, old_orphans = without_old_orphans(self._output, orphans)
         heading = "" if document.get("destroy") else f"{_removals_title(document)} on "
@@ -86,7 +86,7 @@ class PlanText:
         return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
     def _write_legend(self, sections: Sections, document: PlanDocument) -> None:
-        """Explain the signs that were used, and say which text of files was left out."""
+        """Explain the signs that were used, and say which text of files was omitted."""
         legend = {sign: word for kind, (sign, _, word) in SIGNS.items() if kind in self._used_signs}
         if legend:
             meanings = (f"{sign} {word}" for sign, word in legend.items())
@@ -113,7 +113,7 @@ class PlanText:
 
 
 def _irreversible_lines(steps: Sequence[StepDocument]) -> Iterator[str]:
-    """Yield a line with the tasks whose work no undo takes back, if there are any."""
+    """Yield a line with the tasks that cannot be undone, if there are any."""
     tasks = list(dict.fromkeys(step["task"] for step in steps if step.get("irreversible")))
     if tasks:
         yield one_line(f"These tasks cannot be undone: {join_names(tasks)}.")
@@ -134,9 +134,8 @@ def has_planned_hosts(document: PlanDocument) -> bool:
 def summary(document: PlanDocument) -> str:
     """Return the last line of a plan."""
     if unread := document.get("unread_sources"):
-        return (
-            f"Incomplete plan: {pluralize(len(unread), 'inventory source')} could not be read. {_totals_line(document)}"
-        )
+        sources = pluralize(len(unread), "inventory source")
+        return f"Incomplete plan: {sources} could not be read. {_totals_line(document)}"
     return _totals_line(document)
 
 
@@ -147,10 +146,10 @@ def _totals_line(document: PlanDocument) -> str:
     host_counts = _host_counts(document)
     skipped = len(document.get("skipped_hosts", ()))
     planned = pluralize(host_counts.pop("planned") - skipped, "host")
-    left_out = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in host_counts.items() if count)
-    if left_out and not has_planned_hosts(document):
-        return f"No plan was made: {left_out}."
-    remarks = f" Not planned: {left_out}." if left_out else ""
+    not_planned = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in host_counts.items() if count)
+    if not_planned and not has_planned_hosts(document):
+        return f"No plan was made: {not_planned}."
+    remarks = f" Not planned: {not_planned}." if not_planned else ""
     if skipped:
         remarks = f" {pluralize(skipped, 'host')} skipped as unchanged.{remarks}"
     prunes = document["orphans"]["prunes"]

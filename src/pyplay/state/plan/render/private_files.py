@@ -32,13 +32,13 @@ def private_steps(plan: Plan) -> set[int]:
     private: set[int] = set()
     distinct_steps = {tuple(map(id, host.steps)): host.steps for host in plan.hosts.values()}
     for steps in distinct_steps.values():
-        restricted, unseen = _restricted_paths(steps)
-        private.update(id(step) for step in steps if _writes_private_file(step, restricted, unseen))
+        restricted, uncreated = _restricted_paths(steps)
+        private.update(id(step) for step in steps if _writes_private_file(step, restricted, uncreated))
     return private
 
 
 def _restricted_paths(steps: Iterable[Step]) -> tuple[set[_Path], set[_Path]]:
-    """Return the paths that `steps` may restrict, and those that a package or a command has yet to create."""
+    """Return the paths that `steps` may make unreadable, and those that a package or a command has yet to create."""
     restricted: set[_Path] = set()
     missing: set[_Path] = set()
     created: set[_Path] = set()
@@ -62,7 +62,7 @@ def _may_restrict(step: Step, path: Resource) -> bool:
     return sets_mode and not is_open_to_others({**(path.before or {}), **(path.after or {})})
 
 
-def _writes_private_file(step: Step, restricted: Collection[_Path], unseen: Collection[_Path]) -> bool:
+def _writes_private_file(step: Step, restricted: Collection[_Path], uncreated: Collection[_Path]) -> bool:
     args = step.arguments or step.shown.arguments or {}
     if not step.shown.readable_files:  # the host has not been asked, or the task has no file
         traits = traits_of(step.action.removeprefix(HANDED_OVER_PREFIX))
@@ -71,11 +71,13 @@ def _writes_private_file(step: Step, restricted: Collection[_Path], unseen: Coll
         return ("dest" in args or "path" in args) and not step.on_device
     if not all(step.shown.readable_files.values()):
         return True
-    files = map(PurePosixPath, step.shown.readable_files if restricted or unseen else ())
+    if not (restricted or uncreated):
+        return False
+    files = map(PurePosixPath, step.shown.readable_files)
     paths = [(step.scope, str(path)) for file in files for path in (file, *file.parents)]
     # Whatever creates the directory may also create the file, and that keeps its mode unless the task sets one.
     sets_public_mode = keeps_readable(args.get("mode"), 0o600)
-    return any(path in restricted or (path in unseen and not sets_public_mode) for path in paths)
+    return any(path in restricted or (path in uncreated and not sets_public_mode) for path in paths)
 
 
 def syntax_of_step(step: Step) -> re.Pattern[str]:

@@ -1,11 +1,11 @@
-"""Leave out of a plan's text the steps that are expected to do nothing, and count them under the task that causes them.
+"""Omit from a plan's text the steps that are expected to do nothing, and count them under the task that causes them.
 
-Say that a command is followed by 40 files that are right as they are. The command could change any of them, but 40
+For example, a command may be followed by 40 files that are up to date. The command could change any of them, but 40
 lines with `?` would bury the real changes. The text has one line under the command instead:
 `its effect on 40 unchanged resources or tasks is known after apply`.
 
-The input and the output are steps of the plan's document. Those that are left out have the key `quiet`, and `follows`
-names the earlier task. The summary must agree with the text, so this module also counts the totals anew.
+The input and the output are steps of the plan's document. The omitted ones have the key `quiet`, and `follows`
+names the earlier task. The summary must agree with the text, so this module also recounts the totals.
 """
 
 from __future__ import annotations
@@ -25,13 +25,13 @@ if TYPE_CHECKING:
 def counted_at_causes(
     steps: Sequence[StepDocument], is_listed: Callable[[StepDocument], bool]
 ) -> tuple[list[StepDocument], int]:
-    """Return the listed steps, and the number of left-out resources that none of them causes.
+    """Return the listed steps, and the number of omitted resources that none of them causes.
 
-    Each listed step gets the key `rechecked`: the number of left-out resources that are uncertain because of it. The
+    Each listed step gets the key `rechecked`: the number of omitted resources that are uncertain because of it. The
     others are uncertain because of the task of another host, for example.
     """
     listed: list[StepDocument] = []
-    causes: dict[str, int | None] = {}  # by task, the position in `listed` of the step under which it is counted
+    causes: dict[str, int | None] = {}  # by task, the position in `listed` at which its effects are counted
     counts: Counter[int | None] = Counter()  # by position in `listed`, or None for no listed step
     for step in steps:
         if is_listed(step):
@@ -40,8 +40,8 @@ def counted_at_causes(
             listed.append(step)
         elif step.get("quiet"):
             cause = causes.get(step.get("follows", ""))
-            causes.setdefault(step["task"], cause)  # what a left-out step causes is counted under its own cause
-            counts[cause] += _totals_of(step).total()
+            causes.setdefault(step["task"], cause)  # what an omitted step causes is counted under its own cause
+            counts[cause] += _unsettled_totals(step).total()
     counted: list[StepDocument] = [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)]
     return counted, counts[None]
 
@@ -58,7 +58,7 @@ def is_reversed(step: StepDocument) -> bool:
 
 
 def shown_totals(document: PlanDocument) -> Counter[str]:
-    """Return the totals of `document` as its text shows the steps. Those left out count as `rechecked`."""
+    """Return the totals of `document` as its text shows the steps. The omitted ones count as `rechecked`."""
     totals = Counter[str](document["totals"])
     for group in document["groups"]:
         if group["status"] != "planned":
@@ -66,7 +66,7 @@ def shown_totals(document: PlanDocument) -> Counter[str]:
         for step in group["steps"]:
             # Take the step out of the document's counters, and add it to those that match its text.
             difference = _shown_totals_of(step)
-            difference.subtract(_resource_totals(step) if is_reversed(step) else _totals_of(step))
+            difference.subtract(_resource_totals(step) if is_reversed(step) else _unsettled_totals(step))
             totals.update({name: count * len(group["hosts"]) for name, count in difference.items()})
     return totals
 
@@ -95,23 +95,23 @@ def previewed_resources(step: StepDocument) -> list[ResourceDocument]:
 
 
 def _shown_totals_of(step: StepDocument) -> Counter[str]:
-    """Like `_totals_of`, but under the names by which the text lists `step`."""
+    """Like `_unsettled_totals`, but under the names by which the text lists `step`."""
     if is_reversed(step):
         return Counter(actions=1)
-    totals = _totals_of(step, as_signs=True)
+    totals = _unsettled_totals(step, as_signs=True)
     if is_expected_handler(step):
         return Counter(actions=totals.total())
     if step.get("quiet"):
         return Counter(rechecked=totals.total())
     if totals and step["verdict"] in ("none", "change") and not step["replacement"]:
-        totals = _totals_of({**step, "resources": previewed_resources(step)}, as_signs=True)
+        totals = _unsettled_totals({**step, "resources": previewed_resources(step)}, as_signs=True)
         if totals.total() > totals["may_change"]:  # of five packages, only the new one is listed
             totals["rechecked"] = totals.pop("may_change", 0)
     totals["undecided"] += totals.pop("may_change", 0)  # both are listed with `?`
     return totals
 
 
-def _totals_of(step: StepDocument, *, as_signs: bool = False) -> Counter[str]:
+def _unsettled_totals(step: StepDocument, *, as_signs: bool = False) -> Counter[str]:
     """Return what `step` adds to the totals of the document, if it is not settled.
 
     The document counts its creations and updates as "unsettled". With `as_signs`, they count as "create" and "update",

@@ -1,7 +1,7 @@
 """Convert removals to the JSON that users see, without secrets. See `docs/reference/plan-format.md`.
 
 A removal comes from the ledger, and its task may be deleted. The run may thus never have read its secrets, and cannot
-mask them by value. So whatever the ledger marks as secret is left out, too.
+mask them by value. So whatever the ledger marks as secret is omitted, too.
 """
 
 from __future__ import annotations
@@ -54,16 +54,7 @@ def orphans_document(
         item = removal_document(removal, hide)
         if orphans.defers_handlers and "handlers" in item:
             item["handlers_pending"] = item.pop("handlers")
-        if removal.probe.diff:
-            # The lines around a part of a file may be another task's secret.
-            context = {} if removal.key.kind == "path" else {"context": 0}
-            diff = diff_text(hide(dict(removal.probe.diff)), **context)
-            is_shown = shows_private or removal.probe.diff.get(IS_PUBLIC)
-            syntax = public_syntax([removal.key.id])
-            if removal.changes or not removal.remains:
-                item["diff"] = diff if is_shown else counted(diff, syntax)
-            elif line := _only_removed_line(diff) if is_shown else public_line(_only_removed_line(diff), syntax):
-                item["label"] = f"'{line}' in {hide(removal.key.id.file)}"
+        _add_diff(item, removal, hide, diff_text, shows_private=shows_private)
         items_by_scope[removal.key.scope].append(item)
         removals_by_scope[removal.key.scope].append(removal)
     alike: defaultdict[str, list[str]] = defaultdict(list)  # the scopes whose removals look the same, by that JSON
@@ -92,6 +83,25 @@ def orphans_document(
         document["left_access"] = hide([*orphans.left_access])
         document["access_advice"] = hide([*orphans.access_advice])
     return document
+
+
+def _add_diff(
+    item: RemovalDocument, removal: Removal, hide: Hide, diff_text: Callable[..., str], *, shows_private: bool
+) -> None:
+    """Add to `item` how `removal` changes its file. If the resource is a line that remains, name it by its text."""
+    if not removal.probe.diff:
+        return
+    # The lines around a part of a file may be another task's secret.
+    context = {} if removal.key.kind == "path" else {"context": 0}
+    diff = diff_text(hide(dict(removal.probe.diff)), **context)
+    is_shown = shows_private or removal.probe.diff.get(IS_PUBLIC)
+    syntax = public_syntax([removal.key.id])
+    if removal.changes or not removal.remains:
+        item["diff"] = diff if is_shown else counted(diff, syntax)
+        return
+    line = _only_removed_line(diff)
+    if shown_line := line if is_shown else public_line(line, syntax):
+        item["label"] = f"'{shown_line}' in {hide(removal.key.id.file)}"
 
 
 def _only_removed_line(diff: str) -> str:
@@ -191,7 +201,7 @@ def removal_document(removal: Removal, hide: Hide) -> RemovalDocument:
 
 
 def _restored_attributes(removal: Removal, hide: Hide) -> list[RemovalAttribute]:
-    """Describe the attributes that get their former values back. Secret ones appear only by name."""
+    """Describe the attributes that are restored. Secret ones appear only by name."""
     current = removal.entry.attributes or {}
     former = removal.former or {}
     secret = {"content", "password", *removal.entry.secret}

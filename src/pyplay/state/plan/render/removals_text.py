@@ -33,6 +33,8 @@ if TYPE_CHECKING:
         RemovalDocument,
     )
 
+type _HostsAndRemoval = tuple[list[str], RemovalDocument]
+
 
 class _Style(NamedTuple):
     """How a disposition is shown. `suffix` follows the resource's name, and `label` the number in the totals."""
@@ -94,16 +96,27 @@ def write_removals(
 
 def without_old_orphans(output: Output, document: OrphansDocument) -> tuple[OrphansDocument, list[str]]:
     """Return `document` without the orphans that an earlier apply has named, and one line that names them."""
-    old = [(group["hosts"], each) for group in document["groups"] for each in group["removals"] if "old" in each]
+    old = [(hosts, removal) for hosts, removal in _all_removals(document) if "old" in removal]
     if output.verbosity or not old:
         return document, []
     groups: list[OrphanGroup] = [
         {**group, "removals": [each for each in group["removals"] if "old" not in each]} for group in document["groups"]
     ]
-    hosts = HostNames(document, output).of([*dict.fromkeys(host for hosts, _ in old for host in hosts)])
-    names = join_names([*dict.fromkeys(_name_of(removal) for _, removal in old)])
-    line = f"On {hosts}, orphans of earlier applies remain: {names}. -v says how to remove them."
+    hosts = HostNames(document, output).of(_hosts_in(old))
+    line = f"On {hosts}, orphans of earlier applies remain: {join_names(_names_in(old))}. -v says how to remove them."
     return {**document, "groups": groups}, [one_line(line)]
+
+
+def _all_removals(document: OrphansDocument) -> list[_HostsAndRemoval]:
+    return [(group["hosts"], removal) for group in document["groups"] for removal in group["removals"]]
+
+
+def _hosts_in(removals: Sequence[_HostsAndRemoval]) -> list[str]:
+    return list(dict.fromkeys(host for hosts, _ in removals for host in hosts))
+
+
+def _names_in(removals: Sequence[_HostsAndRemoval]) -> list[str]:
+    return list(dict.fromkeys(_name_of(removal) for _, removal in removals))
 
 
 def pending_work_lines(pending: Sequence[PendingWorkDocument]) -> list[str]:
@@ -115,9 +128,8 @@ def totals_text(document: OrphansDocument, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     styles = _styles_of(document, is_probed=is_probed)
     counts = {style.label: 0 for style in styles.values()}  # styles with the same label are counted together
-    for group in document["groups"]:
-        for removal in group["removals"]:
-            counts[styles[_style_of(removal)].label] += len(group["hosts"])
+    for hosts, removal in _all_removals(document):
+        counts[styles[_style_of(removal)].label] += len(hosts)
     return ", ".join(f"{count} {label}" for label, count in counts.items() if count)
 
 
@@ -140,7 +152,7 @@ def _style_of(removal: RemovalDocument) -> str:
 
 
 def cause_lines(output: Output, document: OrphansDocument, command: str, *, is_probed: bool = True) -> list[str]:
-    """Return what leads the summary of `command`: the removals by cause, what is lost, and risks to access."""
+    """Return the lines before the summary of `command`: the removals by cause, what is lost, and risks to access."""
     styles = _styles_of(document, is_probed=is_probed)
     hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by their counted removals, and the cause
     for group in document["groups"]:
@@ -156,14 +168,12 @@ def cause_lines(output: Output, document: OrphansDocument, command: str, *, is_p
     if len(lines) > _MAX_CAUSES and not output.verbosity:
         lines[_MAX_CAUSES:] = [f"… and {len(lines) - _MAX_CAUSES} more; -v lists them"]
     lines += _existing_lines(document, names, command)
-    removals = (removal for group in document["groups"] for removal in group["removals"])
-    lost = list(dict.fromkeys(_name_of(each) for each in removals if "loss" in each))
-    if lost:
-        lines.append(f"Undo cannot fully restore {join_names(lost)}.")
-    risks = [(group, each) for group in document["groups"] for each in group["removals"] if "may_lock_out" in each]
-    if risks:
-        affected = names.of([*dict.fromkeys(host for group, _ in risks for host in group["hosts"])])
-        needed = join_names([*dict.fromkeys(_name_of(each) for _, each in risks)])
+    all_removals = _all_removals(document)
+    if lost := [(hosts, removal) for hosts, removal in all_removals if "loss" in removal]:
+        lines.append(f"Undo cannot fully restore {join_names(_names_in(lost))}.")
+    if risks := [(hosts, removal) for hosts, removal in all_removals if "may_lock_out" in removal]:
+        affected = names.of(_hosts_in(risks))
+        needed = join_names(_names_in(risks))
         lines.append(f"Warning: this may lock you out of {affected}. Logging in or using sudo may require {needed}.")
         lines.append("Make sure you have other access, or keep those resources with `lifecycle: {destroy: false}`.")
     return list(map(one_line, (*lines, *document.get("left_access", ()), *document.get("access_advice", ()))))
@@ -171,14 +181,14 @@ def cause_lines(output: Output, document: OrphansDocument, command: str, *, is_p
 
 def _existing_lines(document: OrphansDocument, host_names: HostNames, command: str) -> Iterator[str]:
     """Yield a line for each role or task whose resources stay because they existed before the first apply."""
-    by_owner: defaultdict[tuple[str, bool], list[tuple[Sequence[str], RemovalDocument]]] = defaultdict(list)
-    for group in document["groups"]:
-        for removal in group["removals"]:
-            if "declared_by" in removal:
-                by_owner[removal["declared_by"], bool(removal.get("prune_existing"))].append((group["hosts"], removal))
-    for (owner, has_advice), left in sorted(by_owner.items(), key=lambda pair: pair[0]):
-        hosts = host_names.of([*dict.fromkeys(host for hosts, _ in left for host in hosts)])
-        resources = join_names([*dict.fromkeys(_name_of(removal) for _, removal in left)], _MAX_EXISTING)
+    by_owner: defaultdict[tuple[str, bool], list[_HostsAndRemoval]] = defaultdict(list)
+    for hosts, removal in _all_removals(document):
+        if "declared_by" in removal:
+            has_advice = bool(removal.get("prune_existing"))  # whether `--prune-existing` would remove it
+            by_owner[removal["declared_by"], has_advice].append((hosts, removal))
+    for (owner, has_advice), remaining in sorted(by_owner.items(), key=lambda pair: pair[0]):
+        hosts = host_names.of(_hosts_in(remaining))
+        resources = join_names(_names_in(remaining), _MAX_EXISTING)
         note = "" if has_advice else "; needs its key"
         yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}{note})."
     if by_owner and "existing_command" in document:

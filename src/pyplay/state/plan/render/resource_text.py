@@ -42,7 +42,7 @@ def _loss_lines(resource: ResourceDocument) -> Iterator[Line]:
 
 
 def format_loss(loss: LossDocument) -> str:
-    """Return what goes with a path, and whether it can come back."""
+    """Return what is lost with a path, and whether that can be undone."""
     what = describe_contents(loss["contents"]) if loss["contents"] else f"a {loss['type']}"
     return f"{what}; {'can' if loss['undoable'] else 'cannot'} be undone"
 

@@ -1,7 +1,7 @@
 """Find the files with secrets among those that a plan writes, so that their diffs do not show the old text.
 
-Say that one task edits a line of `app.conf`, and a later one writes a password to that file. A regular run learns of
-the password only at the second task. A plan has all steps before it shows any, so it can protect the first diff, too.
+For example, one task may edit a line of `app.conf`, and a later one write a password to that file. A regular run learns
+of the password only at the second task. A plan has all steps before it shows any, so it protects the first diff, too.
 """
 
 from __future__ import annotations

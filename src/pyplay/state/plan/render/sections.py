@@ -51,7 +51,7 @@ class Sections:
         self.names = HostNames(document, output)
         self._line_count = 0
         self._outlier_counts: Counter[str] = Counter()  # by host, the paragraphs in which it differs from most
-        self.counts_new_text = False  # whether the text of a new file was left out
+        self.counts_new_text = False  # whether the text of a new file was omitted
 
     @property
     def is_long(self) -> bool:
@@ -110,8 +110,8 @@ class Sections:
     def _paragraph_lines(self, all_rows: Sequence[Row], total: int) -> Iterator[str]:
         for is_new_file, adjacent in groupby(all_rows, lambda row: _is_all(row, Kind.NEW_TEXT)):
             rows = list(adjacent)
-            folds = is_new_file and len(rows) > _MAX_NEW_LINES and not self._output.verbosity
-            shown = _FIRST_NEW_LINES if folds else len(rows)
+            is_collapsed = is_new_file and len(rows) > _MAX_NEW_LINES and not self._output.verbosity
+            shown = _FIRST_NEW_LINES if is_collapsed else len(rows)
             yield from self._rows_lines(rows[:shown], total)
             for is_same, later_rows in groupby(rows[shown:], lambda row: _is_same_on_all(row, total)):
                 lines = list(self._rows_lines(later_rows, total))
@@ -133,13 +133,13 @@ class Sections:
     def _differing_lines(self, row: Row, total: int) -> Iterator[str]:
         outliers = _outliers_in_row(row, total)
         for alike in _similar_lines(row):
-            folds = len(alike) > MAX_SPELLED_OUT and not (self._output.verbosity or alike[0].exact)
-            shown = alike[:_EXAMPLES] if folds else alike
+            is_collapsed = len(alike) > MAX_SPELLED_OUT and not (self._output.verbosity or alike[0].exact)
+            shown = alike[:_EXAMPLES] if is_collapsed else alike
             for line in shown:
                 is_outlier = row[line][0] in outliers
                 label = ARROW + ("only " if is_outlier else "") + one_line(self.names.of(row[line]))
                 yield line.printed(self._output) + self._output.painted(label, "warn" if is_outlier else "highlight")
-            if folds:
+            if is_collapsed:
                 others = one_line(self.names.of([host for line in alike[_EXAMPLES:] for host in row[line]]))
                 yield f"{INDENT}… similar, with host-specific values; -v shows them{ARROW}{others}"
 
@@ -181,8 +181,8 @@ def _similar_lines(row: Row) -> list[list[Line]]:
 
 
 def _first_number(word: str) -> str:
-    found = re.search(r"\d+", word)
-    return found[0] if found else ""
+    number = re.search(r"\d+", word)
+    return number[0] if number else ""
 
 
 def _is_most(count: int, total: int) -> bool:

@@ -46,7 +46,7 @@ _NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)
 
 def take_snapshot(recorder: Recorder, project: Project, plan: Plan, *, is_saved: bool) -> Snapshot:
     """Return the snapshot of what `project` read for `plan`, with the extra files added. Raises AuthorError."""
-    if isinstance(recorder, RevisionRecorder):  # that has its sources, and must get none from the checkout
+    if isinstance(recorder, RevisionRecorder):  # a rollback must take no sources from the checkout
         sources = recorder.sources
         _check_lacking_files(recorder, project, plan)
     else:
@@ -82,8 +82,8 @@ def _check_lacking_files(recorder: RevisionRecorder, project: Project, plan: Pla
         raise AuthorError.of("plan-source", f"{lacks(lacking)}, which synchronize sends", help=hint)
     steps = _uncertain_steps(plan)
     lacking = recorder.lacking_files(set(_step_paths(project, steps)))
-    named = _step_paths(project, (step for step in steps if not step.is_expected_idle))
-    if needed := recorder.missed_files().union(set(lacking).intersection(named)):
+    likely_used = set(_step_paths(project, (step for step in steps if not step.is_expected_idle)))
+    if needed := recorder.missed_files() | likely_used.intersection(lacking):
         raise AuthorError.of("plan-source", f"{lacks(needed)}, so nothing is rolled back", help=HOW_TO_SUPPLY)
     if lacking:
         message = f"{lacks(lacking)}; a host that needs such a file will stop, after its earlier tasks have run"
@@ -94,7 +94,8 @@ def _sent_trees(project: Project, plan: Plan) -> Iterator[str]:
     """Yield the paths on the controller that the `synchronize` steps of `plan` may send."""
     for step in _distinct_steps(plan):
         if step.transfer is not None:
-            yield from filter(None, [step.transfer.source])
+            if step.transfer.source:
+                yield step.transfer.source
         elif traits_of(step.action).name == "synchronize":  # it is undecided
             name = (step.arguments or {}).get("src")
             directories = (*_role_dirs(project), *_playbook_dirs(project))
@@ -118,7 +119,8 @@ def _sources(recorder: Recorder, project: Project, plan: Plan, *, is_saved: bool
         if plan.undecided_plays or any(step.open_ended for step in uncertain_steps):
             _add_all_roles(extra, project)  # there are tasks that the plan has not seen, and they may use any role
         _add_named_files(extra, project, recorder)
-    return extra.sources.finish([*_playbook_dirs(project), inputs.getcwd()][0], keeps_all=is_saved and may_read_more)
+    project_directory = next(iter(_playbook_dirs(project)), inputs.getcwd())
+    return extra.sources.finish(project_directory, keeps_all=is_saved and may_read_more)
 
 
 def _add_all_roles(extra: ExtraFiles, project: Project) -> None:
@@ -187,8 +189,7 @@ def _password_files(project: Project) -> Iterator[str]:
 def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Generator[Replay]:
     """Within the block, reads on the controller return the content of `snapshot`. Raises AuthorError."""
     _check_local_directories(snapshot, plan)
-    # Whether the apply may write files on the controller.
-    writes_here = (
+    writes_on_controller = (
         bool(plan.undecided_plays)
         or CONTROLLER in plan.hosts
         or key_of((LOOKUP_WRITES,)) in snapshot.records
@@ -200,7 +201,7 @@ def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Gener
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-apply-") as task_log,
         contextlib.chdir(planned_in if os.access(planned_in, os.X_OK) else "."),
-        (replay := Replay(snapshot, task_log.name if writes_here else "", checkouts)).installed(),
+        (replay := Replay(snapshot, task_log.name if writes_on_controller else "", checkouts)).installed(),
         recording_in(_checkout_of(plan, playbooks, planned_in, started_in), planned_in),
     ):
         try:
@@ -217,7 +218,7 @@ def read_contents(snapshot: Snapshot, is_selected: Callable[[str], bool]) -> Ite
 
 
 def _checkout_of(plan: Plan, playbooks: Sequence[str], planned_in: Path, started_in: Path) -> Path:
-    """Return the directory that stands for `planned_in` when the apply looks for the ledger.
+    """Return the directory that replaces `planned_in` when the apply looks for the ledger.
 
     That is another one if the apply is started in another checkout of the project: one with the plan's playbook, or
     with the same git remote.

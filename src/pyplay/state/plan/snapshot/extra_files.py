@@ -51,7 +51,7 @@ _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
 
 
 class _Mention(NamedTuple):
-    """The `name` of a file in the text of the file `source`: in a lookup or an `include`, or as a task's `src`."""
+    """The file `source` mentions the file `name`: in a lookup or an `include`, or as a task's `src` if `is_src`."""
 
     source: str
     name: str
@@ -91,10 +91,10 @@ class ExtraFiles:
             return
         is_include = traits.statement or traits.name == "include_vars"
         options = ("_raw_params", "file", "dir") if is_include else traits.local_file
-        sources = [*map(task.args.get, options)]
+        sources = [task.args.get(option) for option in options]
         if task.loop_with in _FILE_LOOPS or any(isinstance(each, str) and "{" in each for each in sources):
             sources.append(task.loop)
-        directories = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path), basedir]
+        directories = [*_own_directories(task), basedir]
         folders = [name for name in _DATA_FOLDERS if name == traits.subdir or task.loop_with in _FILE_LOOPS]
         for name in strings_in(sources):
             first_word = name.partition(" ")[0] if traits.text == "command" else name
@@ -102,7 +102,7 @@ class ExtraFiles:
                 self.sources.add_tree(path)
 
     def add_named_in_files(self, playbook_dirs: Sequence[str], role_dirs: Sequence[str]) -> None:
-        """Add the files that the others name: in a lookup, an `include`, or a task that was not loaded."""
+        """Add the files that the sources so far mention: in a lookup, an `include`, or a task that was not loaded."""
         while self._mentions:
             source, name, is_src = self._mentions.pop()
             directories = [*(each for each in role_dirs if source.startswith(f"{each}/")), *playbook_dirs]
@@ -130,13 +130,18 @@ def source_paths(task: Task, args: ModuleOptions, basedir: str) -> Iterator[str]
     For a templated name such as `conf/{{ x }}.j2`, yield the whole directory that is known (here, `conf/`).
     """
     traits = traits_of(task.resolved_action)
-    directories = [task.role.path] if task.role else []
-    directories.append(os.path.dirname(task.origin.path))
+    directories = _own_directories(task)
     subdirectory = "tasks" if traits.statement else traits.subdir  # a statement is an include, for example
     for name in _file_names(task, args):
         yield from candidates(directories, basedir, subdirectory, name)
     if source := plugin_source(task, args, basedir):
         yield source
+
+
+def _own_directories(task: Task) -> list[str]:
+    """Return the directories of the role and of the file to which `task` belongs."""
+    of_file = os.path.dirname(task.origin.path)
+    return [task.role.path, of_file] if task.role else [of_file]
 
 
 def _names_password(content: bytes, position: int) -> bool:
@@ -146,13 +151,15 @@ def _names_password(content: bytes, position: int) -> bool:
 
 
 def _looked_up(content: bytes) -> Iterator[str]:
-    """Yield the file names in lookups, and in a template's `include`. A computed one may be any, `*`."""
+    """Yield the file names in lookups, and in a template's `include`. For a computed name, yield `*`."""
     for match in _FILE_LOOKUP.finditer(content):
-        if not _names_password(content, match.start()):
-            for name in _QUOTED.findall(match[1] or match[2]):
-                yield os.fsdecode(name).lstrip("/")  # as in `playbook_dir ~ '/conf'`
-            if _COMPUTED.search(match[1] or match[2]):
-                yield "*"
+        if _names_password(content, match.start()):
+            continue
+        arguments = match[1] or match[2]
+        for name in _QUOTED.findall(arguments):
+            yield os.fsdecode(name).lstrip("/")  # as in `playbook_dir ~ '/conf'`
+        if _COMPUTED.search(arguments):
+            yield "*"
 
 
 def _known_part(name: str) -> str:
@@ -185,8 +192,10 @@ def strings_in(value: Any) -> Iterator[str]:
     """Yield the strings in `value`, at any depth."""
     if isinstance(value, str):
         yield value
-    elif is_map(value) or is_list(value):
-        for each in value.values() if is_map(value) else value:
+    elif is_map(value):
+        yield from strings_in(list(value.values()))
+    elif is_list(value):
+        for each in value:
             yield from strings_in(each)
 
 

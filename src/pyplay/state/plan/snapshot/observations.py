@@ -41,7 +41,7 @@ LOOKUP_WRITES = "lookup-writes"
 """The kind of record that says that a lookup of the apply will write a file."""
 _READ_AGAIN = "read-again"
 _CLOCK_MARK = (_READ_AGAIN, "clock")
-_LABEL = "source"
+_ASSUMED_STATE = "source"
 _MAX_HASHED_BYTES = 1 << 20
 _DATE_COMMAND = re.compile(r"""(/usr)?(/bin/)?date( +(-u|--utc|-I\w*|--iso-8601\S*|-R|['"]?\+[^;|&$`<>\n]*))*""")
 
@@ -86,7 +86,10 @@ def is_observation(call: Call) -> bool:
 
 
 def _mark_of(call: Call) -> inputs.Question:
-    """All reads of the clock share one mark. With two clocks, a duration would include the age of the plan."""
+    """Return the key under which the plan notes that the apply must make `call` again.
+
+    All reads of the clock share one key. With two clocks, a duration would include the age of the plan.
+    """
     return _CLOCK_MARK if tells_time(call.question) else (_READ_AGAIN, call.question)
 
 
@@ -107,7 +110,7 @@ def read_again(call: Call) -> None:
         return
     inputs.constant(_mark_of(call), lambda: True)
     if asks_outside(call) and replay_key is not NESTED and not tells_time(call.question):
-        host, address, _item = (replay_key and replay_key.name) or ("", "", None)
+        host, address, _item = replay_key.name if replay_key and replay_key.name else ("", "", None)
         with suppress(UndefinedError, ValueError):  # an argument with an undefined value in it, or a cycle
             lookup = ObservedLookup(key_of(call.question), call.name, *call.arguments, host, address)
             inputs.constant((OBSERVED_LOOKUP, lookup.key), lambda: list(lookup))
@@ -144,7 +147,7 @@ def current_result(call: Call, compute: Callable[[], Any], baselines: Mapping[st
             return planned, False
         raise
     digest = key_of(("", now))
-    if digest == baseline or digest == key_of(("", planned)):
+    if digest == baseline or digest == key_of(("", planned)):  # no task of the apply has changed it
         return planned, False
     return now, True
 
@@ -154,12 +157,12 @@ def assume_unchanged(paths: Iterable[str]) -> None:
     if inputs.view().is_live:  # the plan is only shown
         return
     for path in paths:
-        inputs.constant((_LABEL, path), partial(_states, path))
+        inputs.constant((_ASSUMED_STATE, path), partial(_states, path))
 
 
 def was_rewritten(path: str) -> bool:
-    """Whether the apply has changed `path`, which its plan has assumed to stay."""
-    assumed = inputs.constant((_LABEL, path), list[str])
+    """Whether the apply has changed `path`, although its plan assumed that it would not."""
+    assumed = inputs.constant((_ASSUMED_STATE, path), list[str])
     if not assumed:
         return False
     by_time, by_content = assumed

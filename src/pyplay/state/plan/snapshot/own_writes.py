@@ -48,7 +48,7 @@ class Author(Enum):
 
 
 class _Task(NamedTuple):
-    """An entry of the log. `ended_ns` is None while the task runs. `paths` are digests, since a word may be secret."""
+    """An entry of the log. `ended_ns` is None while the task runs. `paths` are digests, since they may be secret."""
 
     began_ns: int
     ended_ns: int | None
@@ -64,7 +64,8 @@ class _TaskWriter:
         paths = [os.path.join(directory, os.path.expanduser(name)) for name in names]  # noqa: PTH111
         paths += [match for path in paths if "*" in path for match in glob.glob(path)]
         digests = {_digest(spelling(path)) for path in paths for spelling in (os.path.normpath, os.path.realpath)}
-        self._fields = [os.urandom(8).hex(), time.time_ns(), is_command, list(digests)]
+        task_id = os.urandom(8).hex()
+        self._fields = [task_id, time.time_ns(), is_command, list(digests)]
         self._append(None)
 
     def end(self) -> None:
@@ -90,7 +91,8 @@ def writing(
     try:
         yield
     finally:
-        if not (is_detached or (is_command and any(map(_BACKGROUND.search, texts)))):
+        starts_background_job = is_command and any(map(_BACKGROUND.search, texts))
+        if not (is_detached or starts_background_job):
             writer.end()
 
 
@@ -120,19 +122,20 @@ class OwnWrites:
 
     def __init__(self, log: str, snapshot: Snapshot) -> None:
         self.log = log
-        self._position = 0
+        self._position = 0  # in the log
         self._tasks: dict[str, _Task] = {}
         self._directories = [os.path.realpath(each) for each in (*snapshot.projects, snapshot.directory)]
         self._above_project = {parent for each in self._directories for parent in _with_parents(each)}
         roots = [str(project_root(Path(each))) for each in self._directories]
         repositories = [each for each in self._above_project if os.path.exists(os.path.join(each, ".git"))]
         self._has_git = bool(repositories)
-        places = (*roots, *repositories, *map(os.path.realpath, snapshot.roles))
-        self._project = tuple(os.path.join(place, "") for place in places)
+        directories = (*roots, *repositories, *map(os.path.realpath, snapshot.roles))
+        self._project_prefixes = tuple(os.path.join(directory, "") for directory in directories)
         self._ignored: dict[str, bool] = {}
 
     def author_of(self, path: str, changed_ns: int | None, *, is_new: bool) -> Author:
         """Return who has changed `path` at the time `changed_ns`. That is None if unknown, as for a deletion."""
+        # The tasks that began before the change, and those of them that were still running at that time.
         earlier = running = self._read_log()
         if changed_ns is not None:
             lag = _TICK_NS if changed_ns % _SECOND_NS else 2 * _SECOND_NS  # some file systems keep only seconds
@@ -143,7 +146,8 @@ class OwnWrites:
         real = os.path.realpath(path)
         if running and (is_new or self._is_named(path, real, running)):
             return Author.APPLY
-        if not (real.startswith(self._project) or _SOURCE.search(real)):  # such as a certificate that a command renews
+        is_project_file = real.startswith(self._project_prefixes) or _SOURCE.search(real)
+        if not is_project_file:  # such as a certificate that a command renews
             return Author.APPLY
         if any(task.is_command for task in running):
             return Author.APPLY if self._is_installed(real, running) or self._is_ignored(real) else Author.UNKNOWN
@@ -156,8 +160,8 @@ class OwnWrites:
         with Path(self.log).open("rb") as file:
             file.seek(position)
             lines = [line for line in file if line.endswith(b"\n")]
-        for key, began_ns, is_command, paths, ended_ns in map(json.loads, lines):
-            self._tasks[key] = _Task(began_ns, ended_ns, is_command, frozenset(paths))
+        for task_id, began_ns, is_command, paths, ended_ns in map(json.loads, lines):
+            self._tasks[task_id] = _Task(began_ns, ended_ns, is_command, frozenset(paths))
         self._position = position + sum(map(len, lines))
         return list(self._tasks.values())
 
@@ -179,13 +183,15 @@ class OwnWrites:
     def _is_ignored(self, path: str) -> bool:
         if path in self._above_project:
             return False
-        if path not in self._ignored:  # one question then covers a whole directory of build products
-            self._ignored[path] = self._is_ignored(os.path.dirname(path)) or self._ask_git("check-ignore", "--", path)
+        if path not in self._ignored:  # the parent comes first, so one git call covers a whole build directory
+            self._ignored[path] = self._is_ignored(os.path.dirname(path)) or self._git_succeeds(
+                "check-ignore", "--", path
+            )
         return self._ignored[path]
 
     def is_tracked(self, path: str) -> bool:
         """Whether the project's repository has the file `path`."""
-        return not self._is_ignored(path) and self._ask_git("ls-files", "--error-unmatch", "--", path)
+        return not self._is_ignored(path) and self._git_succeeds("ls-files", "--error-unmatch", "--", path)
 
-    def _ask_git(self, *words: str) -> bool:
+    def _git_succeeds(self, *words: str) -> bool:
         return self._has_git and git_output(self._directories[0], *words) is not None

@@ -100,7 +100,7 @@ class Recorder(SnapshotView):
         return value
 
     def _answered(self, question: inputs.Question, key: str, value: Any) -> None:
-        if has_assumed():  # the answer may rest on a variable that has another value in the apply
+        if has_assumed():  # the answer may depend on a variable that has another value in the apply
             return
         # Unknown values and plugins' own objects cannot be stored. The apply computes them again.
         with suppress(TypeError):
@@ -135,7 +135,7 @@ class Recorder(SnapshotView):
         )
 
     def _record_large_files(self) -> None:
-        """Read the files that `_read` has put off. Keep the content of those that fit, and a digest of the others."""
+        """Read the files that `_read` has deferred. Keep the content of those that fit, and a digest of the others."""
         contents = dict(records_of(self.records, CONTENT))
         room = MAX_TOTAL - sum(len(content) for content in contents.values() if isinstance(content, bytes))
         for path, content in contents.items():

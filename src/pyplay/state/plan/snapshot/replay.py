@@ -75,9 +75,12 @@ class Replay(SnapshotView):
     """Answers reads from `snapshot`.
 
     There is a `task_log` if the plan has tasks that write files on the controller. Their files are read from disk.
-    `changed` has the author of each changed path that was read. If that is unknown, the path is *disputed*: the reader
-    has got the plan's copy, but its host must stop. So is a file that the snapshot lacks, because a task may ignore
-    that error. `checkouts` may stand for the plan's directory, and have such a file.
+    `checkouts` are other directories in which to look for a file whose content the snapshot lacks.
+
+    A host must stop if it has read a *disputed* path (see `disputed_lines`). That is one of these:
+
+    - a path that changed during the apply, and whose author in `changed` is unknown. The read got the plan's copy.
+    - a file whose content cannot be found. The read failed, but its task may ignore that error.
 
     For a large file that the plan has read, the snapshot holds only a digest. Raises AuthorError if that has changed.
     """
@@ -87,18 +90,19 @@ class Replay(SnapshotView):
         self._checkouts = checkouts
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns = int(snapshot.began.timestamp() * 1e9)
-        self._supplied = {os.path.join(place, ""): since for place, since in records_of(snapshot.records, SUPPLIED)}
+        # Only a revision has these: by each of its directories, the time after which a change is too new.
+        self._revision_times = {os.path.join(path, ""): ns for path, ns in records_of(snapshot.records, SUPPLIED)}
         self._commits = list(records_of(snapshot.records, COMMIT))
         self._started_ns = time.time_ns()
         self.own_writes = OwnWrites(task_log, snapshot) if task_log else None
         self.changed: dict[str, Author] = {}
-        # The sources that the plan has not read and a revision does not keep, and those that the apply has read.
+        # The sources that the plan has not read, and that a revision does not keep. A read moves them to `_read`.
         unkept = (path for path, source in snapshot.sources.items() if source.digest and not source.is_small)
         self._unread = {path for path in unkept if f"{CONTENT} {path}" not in snapshot.records}
-        self.may_lack_files = bool(self._supplied or self._unread)
-        self._lacking: set[str] = set()
+        self.may_lack_files = bool(self._revision_times or self._unread)
+        self._lacking: set[str] = set()  # the files whose content could not be found
         self._read: list[str] = []
-        self._reported = 0
+        self._reported = 0  # how many of `_read` `take_records` has returned
         self._authors: dict[tuple[str, _Fingerprint], Author] = {}
         # Note how the paths look before the first task, to tell the apply's own changes from earlier ones.
         watched = self.records if task_log else {}
@@ -113,7 +117,7 @@ class Replay(SnapshotView):
         with suppress(OSError):
             if file_digest(path) == digest:
                 return
-        if self._supplied:
+        if self._revision_times:
             raise _newer_error(path)
         message = f"{path} is too large to store in the plan, and changed after planning"
         raise AuthorError.of("plan-source", f"{message}; restore it, or make a new plan")
@@ -129,14 +133,16 @@ class Replay(SnapshotView):
             if isinstance(record, SourceFile):
                 record = self.records[f"{kind} {path}"] = self._fetched(path, record.digest)
         except AuthorError, OSError:
-            self._lacking.update([os.path.normpath(path)] if kind == CONTENT else [])
+            if kind == CONTENT:
+                self._lacking.add(os.path.normpath(path))
             raise
         if kind == CONTENT and record is not None:
             self.add_records({path: None})
         return record
 
     def _dispute_of(self, path: str) -> tuple[str, ...]:
-        if path in self._lacking and self._supplied:
+        """Return why `path` is disputed and what to do about it, or () if it is not disputed."""
+        if path in self._lacking and self._revision_times:
             return f"{path} {_NOT_IN_REVISION}", HOW_TO_SUPPLY
         if path in self._lacking:
             return f"{path} {_NOT_IN_PLAN}", "apply the plan in a checkout that has the planned version of the file"
@@ -149,11 +155,11 @@ class Replay(SnapshotView):
         for content in self._copies(path):
             if hashlib.sha256(content).hexdigest() == digest:
                 return content
-        if not self._supplied:
+        if not self._revision_times:
             raise _stale_error(path)
         if _VARIABLE_FOLDERS.isdisjoint(path.split("/")):
             raise _newer_error(path)
-        # No run of the revision has read them, so they are for other hosts. Those must not stop a rollback.
+        # No run of the revision read this variable file, so it is for other hosts, and must not stop a rollback.
         return Path(path).read_bytes() if os.path.isfile(path) else b""
 
     def _copies(self, path: str) -> Iterator[bytes]:
@@ -165,7 +171,8 @@ class Replay(SnapshotView):
                     yield Path(copy).read_bytes()
         for top, commit in self._commits:
             content = git_output(top, "cat-file", "--filters", f"{commit}:{os.path.relpath(path, top)}")
-            yield from () if content is None else (content,)
+            if content is not None:
+                yield content
 
     def take_records(self) -> Mapping[str, Any] | None:
         """Return the sources that have been read since the last call, so that a worker can tell the controller."""
@@ -187,6 +194,7 @@ class Replay(SnapshotView):
                 yield self._fetched(path, record.digest) if isinstance(record, SourceFile) else record
 
     def _record(self, kind: str, path: str) -> Any:
+        """Return the plan's record, or None to read from disk because the apply has changed `path`."""
         record = self.records.get(f"{kind} {path}")
         if record is None:
             return self._unrecorded(kind, path)
@@ -196,7 +204,7 @@ class Replay(SnapshotView):
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
             names = _names(path)
             candidates = (names - set(record)) | (self._names[path] - names)
-            own = {name for name in candidates if self._is_listed_anew(os.path.join(path, name))}
+            own = {name for name in candidates if self._is_added_or_deleted_by_apply(os.path.join(path, name))}
             return sorted((set(record) - own) | (own & names))
         if self._is_changed_by_apply(path):
             return None
@@ -214,7 +222,8 @@ class Replay(SnapshotView):
         if f"{OUTPUT} {path}" in self.records:
             return None
         if absent := self._absent_ancestor(path):  # a task may have moved a directory there, with old files in it
-            return None if not self._has_changed(path) and self._is_changed_by_apply(absent) else _ABSENT
+            was_moved_here = not self._has_changed(path) and self._is_changed_by_apply(absent)
+            return None if was_moved_here else _ABSENT
         if "/ansible_collections/" in path:  # each CI job reinstalls them, so they are always newer than the plan
             return None
         if kind != STAT or not os.path.isdir(path):
@@ -229,7 +238,7 @@ class Replay(SnapshotView):
 
         An OSError would not do: a search takes that for a missing file, and continues with the next.
         """
-        since = next((since for place, since in self._supplied.items() if f"{path}/".startswith(place)), None)
+        since = next((ns for prefix, ns in self._revision_times.items() if f"{path}/".startswith(prefix)), None)
         if since is None:
             return
         existing = path
@@ -239,10 +248,7 @@ class Replay(SnapshotView):
             raise _newer_error(path)
 
     def _absent_ancestor(self, path: str) -> str:
-        """If `path` or one of its parents did not exist when the plan was made, return that path.
-
-        Otherwise return "".
-        """
+        """If `path` or one of its parents did not exist when the plan was made, return that one. Otherwise ""."""
         while True:
             parent, name = os.path.split(path)
             stat_result = self.records.get(f"{STAT} {path}")
@@ -266,7 +272,7 @@ class Replay(SnapshotView):
         author = self.changed[os.path.normpath(path)] = self._author_of(path, self.own_writes)
         return author is Author.APPLY
 
-    def _is_listed_anew(self, path: str) -> bool:
+    def _is_added_or_deleted_by_apply(self, path: str) -> bool:
         """Whether a task has added `path` to its directory, or deleted it."""
         if self.own_writes is None or (os.path.lexists(path) and not self._has_changed(path)):
             return False
@@ -292,8 +298,10 @@ class Replay(SnapshotView):
         if self._absent_ancestor(path) or self._fingerprints.get(path) == _Fingerprint():
             return True
         parent = os.path.dirname(path)
-        if path in self._fingerprints or parent in self._names:
-            return path not in self._fingerprints and os.path.basename(path) not in self._names[parent]
+        if path in self._fingerprints:
+            return False
+        if parent in self._names:
+            return os.path.basename(path) not in self._names[parent]
         # The plan has not looked there. A new file changes its directory.
         return self._has_changed(parent) and not own_writes.is_tracked(path)
 
@@ -320,7 +328,7 @@ class Replay(SnapshotView):
         return value if CURRENT.get() in (LIVE, NESTED) else self.records.get(f"{VARIABLE} {name}", value)
 
     def _answered(self, question: inputs.Question, key: str, value: Any) -> None:
-        """Record nothing. A value that the plan did not record is computed afresh, as in a regular run."""
+        """Record nothing. A value that the plan did not record is computed again, as in a regular run."""
 
 
 def disputed_lines(paths: Iterable[str]) -> list[str]:

@@ -1,8 +1,8 @@
 """A *revision* is what the user supplied to an apply: the part of its snapshot that a rollback needs.
 
 It has the project's files, the environment variables that were read, the answers to prompts, and the options. Whatever
-describes the world is left out, and so is read again: facts, lookups, dynamic inventories, files that the tasks write
-on the controller, and files elsewhere on it, such as a certificate that is renewed there.
+describes external state is excluded, and so is read again: facts, lookups, dynamic inventories, files that the tasks
+write on the controller, and files outside the project, such as a certificate that is renewed there.
 """
 
 # ruff: noqa: PTH118  # paths stay as users wrote them
@@ -13,6 +13,7 @@ import json
 import os
 from contextlib import suppress
 from pathlib import Path
+from stat import S_IXUSR
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
@@ -56,17 +57,36 @@ if TYPE_CHECKING:
 PACK = "pack"
 """The kind of stored file that holds `sources`."""
 _LONG_LISTING = 256
-_MISSED = "missed"
-_DECIDING = ("connection", "user", "become", "become_user", "become_method", "force_handlers")
+_MISSED = "missed"  # the kind of record for a file that could not be found
+_IDENTIFYING_OPTIONS = ("connection", "user", "become", "become_user", "become_method", "force_handlers")
 """With the playbooks, the inventory and `-e`, these options tell one revision from another."""
 _FILE_OPTIONS = ("private_key", "connection_password_file", "become_password_file", "vault_password_file", "vault_id")
 _PATH_OPTIONS = ("playbooks", "inventory", "extra_vars", "module_path", *_FILE_OPTIONS)
-_ACCESS = ("forks", "timeout", "executor", "ssh_common_args", "ssh_extra_args", "sftp_extra_args", "scp_extra_args")
-_OPTIONS = (*_DECIDING, *_PATH_OPTIONS, *_ACCESS, "ask_pass", "ask_become_pass", "ask_vault_pass", "stack")
+_ACCESS_OPTIONS = (
+    "forks",
+    "timeout",
+    "executor",
+    "ssh_common_args",
+    "ssh_extra_args",
+    "sftp_extra_args",
+    "scp_extra_args",
+)
+_OPTIONS = (
+    *_IDENTIFYING_OPTIONS,
+    *_PATH_OPTIONS,
+    *_ACCESS_OPTIONS,
+    "ask_pass",
+    "ask_become_pass",
+    "ask_vault_pass",
+    "stack",
+)
 
 
 class Revision(NamedTuple):
-    """`root` is the project's directory, and `top` that of the repository around it, or else the same."""
+    """The options and the files of one apply.
+
+    `root` is the project's directory. `top` is that of the git repository around it, or `root` if there is none.
+    """
 
     options: Mapping[str, Any]
     snapshot: Snapshot
@@ -76,19 +96,20 @@ class Revision(NamedTuple):
     @classmethod
     def of(cls, proposal: Proposal, project: Project, checkout: Checkout) -> Revision:
         """Return the revision from which `proposal` was made in `checkout`."""
-        snapshot, root = proposal.snapshot, checkout.root
+        snapshot = proposal.snapshot
+        root = checkout.root
         top = next((str(each) for each in (Path(root), *Path(root).parents) if os.path.lexists(each / ".git")), root)
-        named = (
+        named_by_options = (
             *(base for files in project.inventory.vars_files for base in _vars_directories(files.basedir)),
             *project.options.inventory_sources,
             *(text[1:] for text in project.request.extra_vars if text.startswith("@")),
             *filter(None, [project.settings.config_file]),
         )
-        places = {
+        locations = {
             os.path.normpath(os.path.join(snapshot.directory, each))
-            for each in (top, *snapshot.projects, *snapshot.roles, *named)
+            for each in (top, *snapshot.projects, *snapshot.roles, *named_by_options)
         }
-        prefixes = tuple(os.path.join(place, "") for place in places)
+        prefixes = tuple(os.path.join(location, "") for location in locations)
         outputs = _outputs(proposal)
 
         def is_in_project(path: str) -> bool:
@@ -102,28 +123,30 @@ class Revision(NamedTuple):
 
         records = {key: record for key, record in snapshot.records.items() if is_supplied(key)}
         records |= {f"{OUTPUT} {path}": None for path in outputs if path.startswith(prefixes)}
-        records |= {f"{SUPPLIED} {place}": int(snapshot.began.timestamp() * 1e9) for place in places}
-        records |= {f"{COMMIT} {top}": checkout.commit} if checkout.commit else {}
+        records |= {f"{SUPPLIED} {location}": int(snapshot.began.timestamp() * 1e9) for location in locations}
+        if checkout.commit:
+            records[f"{COMMIT} {top}"] = checkout.commit
         sources = {
             path: source if source.is_small or source.content is None else source._replace(content=None)
             for path, source in snapshot.sources.items()
             if is_in_project(path)
         }
-        given = RunRequest.of(proposal.options).options()
-        options = {name: given[name] for name in _OPTIONS}
+        all_options = RunRequest.of(proposal.options).options()
+        options = {name: all_options[name] for name in _OPTIONS}
         return cls(options, replace(snapshot, records=records, sources=sources, secrets=(), seed=""), root, top)
 
     def identity(self, proposal: Proposal) -> list[Any]:
         """Return what is equal for equal revisions, in any checkout. It must be stored only as a keyed digest."""
         records = self.snapshot.records
-        programs = (path for path, each in self.snapshot.sources.items() if each.digest and each.status.st_mode & 0o100)
+        sources = self.snapshot.sources
+        executables = (path for path, source in sources.items() if source.digest and source.status.st_mode & S_IXUSR)
         return [
-            bool(self.snapshot.sources),  # an older plan or revision has none, but may hold files that git ignores
+            bool(sources),  # an older plan or revision has none, but may hold files that git ignores
             inputs_digest(replace(proposal, snapshot=self.snapshot)),
-            sorted(os.path.relpath(path, self.root) for path in programs if path.startswith(self.top)),
+            sorted(os.path.relpath(path, self.root) for path in executables if path.startswith(self.top)),
             sorted((os.path.relpath(path, self.root), str(link)) for path, link in records_of(records, "readlink")),
-            [source for source in self.options["inventory"] if "," in source],
-            [self.options.get(name) for name in _DECIDING],
+            [source for source in self.options["inventory"] if "," in source],  # host lists, such as `-i a,b`
+            [self.options.get(name) for name in _IDENTIFYING_OPTIONS],
         ]
 
     def packed(self) -> tuple[str, dict[str, bytes]]:
@@ -131,11 +154,12 @@ class Revision(NamedTuple):
         records = self.snapshot.records
         files = {key: record for key, record in records.items() if isinstance(record, bytes)}
         for path, names in records_of(records, LISTING):
-            if not isinstance(names, Failure) and len(names) > _LONG_LISTING:  # revisions share it then
+            if not isinstance(names, Failure) and len(names) > _LONG_LISTING:  # as a file, revisions can share it
                 files[f"{LISTING} {path}"] = json.dumps(names).encode()
         others = {key: record for key, record in records.items() if key not in files}
         files |= {f"{PACK} {number}": pack for number, pack in enumerate(packs_of(self.snapshot.sources, self.top))}
-        return encode(tuple(self._replace(snapshot=replace(self.snapshot, records=others, sources={})))), files
+        manifest = self._replace(snapshot=replace(self.snapshot, records=others, sources={}))
+        return encode(tuple(manifest)), files
 
     @classmethod
     def unpacked(cls, stored: StoredRevision) -> Revision:
@@ -165,11 +189,14 @@ class Revision(NamedTuple):
         def moved_option(value: Any) -> Any:
             if value.__class__ in (list, tuple):
                 return tuple(map(moved_option, value))
-            label, at, path = value.rpartition("@") if isinstance(value, str) else ("", "", value)
-            if isinstance(path, str) and path.startswith("../") and (at or "=" not in path):
+            if not isinstance(value, str):
+                return value
+            label, at, path = value.rpartition("@")  # as in `-e @vars.yml` and `--vault-id dev@file`
+            if path.startswith("../") and (at or "=" not in path):
                 absolute = os.path.normpath(os.path.join(old.directory, path))
-                path = absolute if moved(absolute) == absolute else path  # it has not moved along
-            return label + at + moved(path) if isinstance(path, str) else path
+                if moved(absolute) == absolute:  # it is outside the repository, and so has not moved with it
+                    path = absolute
+            return label + at + moved(path)
 
         if root == self.root:
             return self
@@ -179,7 +206,8 @@ class Revision(NamedTuple):
             records[f"{kind} {moved(subject)}"] = moved(record) if kind in ("realpath", VARIABLE) else record
             if kind == SUPPLIED and moved(subject) != subject:  # the age of another checkout's files proves nothing
                 records[f"{kind} {moved(subject)}"] = 0
-        projects, roles = tuple(map(moved, old.projects)), tuple(map(moved, old.roles))
+        projects = tuple(map(moved, old.projects))
+        roles = tuple(map(moved, old.roles))
         sources = {moved(path): source for path, source in old.sources.items()}
         snapshot = replace(
             old, directory=moved(old.directory), records=records, sources=sources, projects=projects, roles=roles
@@ -226,6 +254,7 @@ def _outputs(proposal: Proposal) -> set[str]:
 
 
 def _written_by(step: Step, host: str, basedir: str) -> Iterator[str]:
+    """Yield the paths on the controller whose content `step` writes."""
     args = step.arguments or {}
     if traits_of(step.action).name == "fetch":
         src, dest = args.get("src"), args.get("dest")
@@ -251,7 +280,8 @@ class RevisionRecorder(Recorder):
 
     def __init__(self, snapshot: Snapshot, *, is_unpacked: bool = False) -> None:
         super().__init__()
-        self.sources, self.is_unpacked = snapshot.sources, is_unpacked
+        self.sources = snapshot.sources
+        self.is_unpacked = is_unpacked
         self._replay = Replay(snapshot)
         self.records.update({key: each for key, each in snapshot.records.items() if not isinstance(each, LargeFile)})
 

@@ -1,8 +1,10 @@
 """List the files that a run may read, with their digests, and keep the content of those that are worth their size.
 
-A revision keeps a file that no run has read only if a task can name it, and if it is small and one of few. A plan also
-keeps what its undecided tasks name, and a saved one all that fits, since its apply may have no checkout. Neither keeps
-a file that git ignores. `extra_files` chooses the files to list.
+`extra_files` chooses the files to list. If no run has read a file, and git does not ignore it, its content is kept:
+
+- in a revision, if a task can name it, and it is small and one of few;
+- in a plan, also if an undecided task names it;
+- in a saved plan, whenever it fits, since the apply may have no checkout.
 """
 
 # ruff: noqa: PTH111, PTH116, PTH123, PTH208  # a tree has many files, and `Path` is slow
@@ -40,20 +42,24 @@ class SourceFiles:
     def __init__(
         self, records: Mapping[str, object], passwords: Iterable[str], on_content: Callable[[str, bytes], None]
     ) -> None:
-        self._records, self._on_content = records, on_content
-        self._passwords: set[tuple[int, int]] = set()
+        self._records = records
+        self._on_content = on_content
+        self._passwords: set[tuple[int, int]] = set()  # by device and inode
         for path in passwords:
             with suppress(OSError, ValueError):
                 status = os.stat(os.path.expanduser(path))
                 self._passwords.add((status.st_dev, status.st_ino))
         self._sources: dict[str, SourceFile] = {}
         self._named_trees: set[str] = set()
-        self._small: set[str] = set()
+        self._small: set[str] = set()  # the files whose content a revision keeps
         self._for_apply: set[str] = set()
-        self._room = MAX_TOTAL  # limits the time for digests
+        self._room = MAX_TOTAL  # the bytes that may still be hashed
 
     def add_tree(self, path: str, *, is_named: bool = True) -> None:
-        """Add a file, or a whole directory tree. Links to directories below it are not entered."""
+        """Add a file, or a whole directory tree. Links to directories below it are not entered.
+
+        `is_named` says that a task can name it, so that a revision may keep its content.
+        """
         path = inputs.abspath(path)
         if path in self._named_trees or not inputs.exists(path):  # this records a path that is missing
             return
@@ -70,6 +76,7 @@ class SourceFiles:
         self._for_apply.update(self._files(inputs.abspath(path), is_top=True))
 
     def _files(self, path: str, *, is_top: bool = False) -> Iterator[str]:
+        """Yield the files at or below `path`, and add those that are new to the sources."""
         if path not in self._sources and len(self._sources) < _MAX_PATHS:
             with suppress(OSError):
                 self._add(path, is_top=is_top)
@@ -115,7 +122,7 @@ class SourceFiles:
             return file.read()
 
     def finish(self, project: str, *, keeps_all: bool) -> dict[str, SourceFile]:
-        """Return the sources of the directory `project`. With `keeps_all`, the apply gets any that fits."""
+        """Return the sources of the directory `project`. With `keeps_all`, keep every content that fits."""
         needed = self._small | self._for_apply
         paths = (path for path, source in self._sources.items() if source.digest and (keeps_all or path in needed))
         candidates = [path for path in paths if f"{CONTENT} {path}" not in self._records]
@@ -123,10 +130,12 @@ class SourceFiles:
         room = _MAX_FOR_APPLY
         for path in candidates:
             source = self._sources[path]
-            if path not in ignored and (path in self._small or source.status.st_size <= room):
-                with suppress(OSError):
-                    content = self._content(path)
-                    if hashlib.sha256(content).hexdigest() == source.digest:
-                        self._sources[path] = source._replace(content=content, is_small=path in self._small)
-                        room -= len(content)
+            is_small = path in self._small
+            if path in ignored or (not is_small and source.status.st_size > room):
+                continue
+            with suppress(OSError):
+                content = self._content(path)
+                if hashlib.sha256(content).hexdigest() == source.digest:
+                    self._sources[path] = source._replace(content=content, is_small=is_small)
+                    room -= len(content)
         return self._sources

@@ -28,20 +28,26 @@ _MAX_SHARING_BYTES = 16 << 10  # a larger content gets a pack of its own
 
 def packs_of(sources: Mapping[str, SourceFile], top: str) -> list[bytes]:
     """Return the packs of `sources`. `top` is the directory of the repository."""
-    count = min(1 << (len(sources) // _PATHS_PER_PACK).bit_length(), _MAX_PACKS)  # it changes only when they double
+    # A power of two, so that paths move to other packs only when their number doubles.
+    count = min(2 ** (len(sources) // _PATHS_PER_PACK).bit_length(), _MAX_PACKS)
     groups: defaultdict[int | str, dict[str, SourceFile]] = defaultdict(dict)
     for path in sorted(sources):
         name = path.removeprefix(f"{top}/")
         is_large = len(sources[path].content or b"") > _MAX_SHARING_BYTES
-        groups[name if is_large else zlib.crc32(os.fsencode(name)) % count][name] = sources[path]
+        pack_key = name if is_large else zlib.crc32(os.fsencode(name)) % count
+        groups[pack_key][name] = sources[path]
     return [_pack(group) for group in groups.values()]
 
 
 def _pack(sources: Mapping[str, SourceFile]) -> bytes:
     rows: list[tuple[object, ...]] = []
     for name, (status, digest, names, content, _) in sources.items():
-        detail = digest if content is None else len(content)
-        rows.append((name, status.st_mode, status.st_size, status.st_uid, detail if names is None else sorted(names)))
+        # The last column has a directory's names, the length of a stored content, or else the file's digest.
+        if names is not None:
+            detail = sorted(names)
+        else:
+            detail = digest if content is None else len(content)
+        rows.append((name, status.st_mode, status.st_size, status.st_uid, detail))
     return b"".join((json.dumps(rows).encode(), b"\n", *(each.content or b"" for each in sources.values())))
 
 
@@ -50,7 +56,8 @@ def sources_in(packs: Iterable[bytes], top: str, time: float) -> dict[str, Sourc
     sources: dict[str, SourceFile] = {}
     for pack in map(io.BytesIO, packs):
         for name, mode, size, owner, detail in json.loads(pack.readline()):
-            path, status = os.path.join(top, name), FileStatus(mode, size, owner, time, int(time * 1e9))
+            path = os.path.join(top, name)
+            status = FileStatus(mode, size, owner, time, int(time * 1e9))
             if isinstance(detail, int):
                 content = pack.read(detail)
                 sources[path] = SourceFile(status, hashlib.sha256(content).hexdigest(), content=content, is_small=True)

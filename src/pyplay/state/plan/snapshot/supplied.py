@@ -1,6 +1,6 @@
 """Make a digest of what the user supplied to a plan: files, extra variables, the environment and external lookups.
 
-The time, random values and what hosts report are no inputs. Neither is the place of the checkout, so that two CI jobs
+The time, random values and what hosts report are no inputs. Neither is the checkout's location, so that two CI jobs
 get the same digest for one revision.
 """
 
@@ -28,12 +28,13 @@ def inputs_digest(proposal: Proposal) -> str:
 
 
 def _inputs(proposal: Proposal) -> Iterator[tuple[Any, ...]]:
-    snapshot, basis = proposal.snapshot, proposal.plan.ledger
+    snapshot = proposal.snapshot
+    basis = proposal.plan.ledger
     records = snapshot.records
     root = (basis.checkout.root if basis and basis.checkout else snapshot.directory).rstrip("/") + "/"
 
     def name_of(path: str) -> str:
-        """A file outside the project, which may be a temporary one, counts only by its content."""
+        """Return `path` relative to the project, or "" for a file outside it, which may have a temporary name."""
         absolute = os.path.normpath(path if path.startswith("/") else f"{snapshot.directory}/{path}")
         return absolute.removeprefix(root) if absolute.startswith(root) else ""
 
@@ -44,9 +45,9 @@ def _inputs(proposal: Proposal) -> Iterator[tuple[Any, ...]]:
     yield "sources", *((basis and basis.sources) or ())
     for path, digest in snapshot.digests().items():
         yield CONTENT, name_of(path), digest
-    of_controller = {"HOME", *(name for row in SETTINGS for name in (row.own_env, *row.env))}
+    controller_variables = {"HOME", *(name for row in SETTINGS for name in (row.own_env, *row.env))}
     for name, value in records_of(records, VARIABLE):
-        if value is not None and name not in of_controller:
+        if value is not None and name not in controller_variables:
             yield VARIABLE, name, value
     for question, answer in records_of(records, "prompt"):
         yield "prompt", question, answer
