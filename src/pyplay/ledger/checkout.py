@@ -1,7 +1,7 @@
 """The copy of a project from which a plan or run was made.
 
 The ledger stores it with what the run declared. A colleague's older copy can then be recognized, and does not prune a
-resource just because it lacks the task. `recording.git` makes and compares these values.
+resource just because it lacks the task. `state.recording.git` makes and compares these values.
 """
 
 from __future__ import annotations

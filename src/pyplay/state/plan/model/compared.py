@@ -43,7 +43,7 @@ def ignored_attributes(call: Call, resource: Resource) -> set[str]:
 def _pins_version(call: Call, package: Resource) -> bool:
     """Whether `call` declares a version of `package`. In `name: [nginx=1.2, curl]`, only the first has one."""
     names: Any = call.args.get("name")
-    name_and_architecture = package.id.identity.rpartition("#")[2]  # without a prefix such as pip's environment
+    name_and_architecture = package.id.identity.rpartition("#")[2]  # without an installation root
     is_plain_name = isinstance(names, list) and name_and_architecture.partition(":")[0] in names
     return is_pinned({**call.args, "name": None} if is_plain_name else call.args)
 

@@ -64,7 +64,7 @@ def lists_logins(resource: ResourceId) -> bool:
 
 
 def public_syntax(resources: Iterable[ResourceId]) -> re.Pattern[str]:
-    """Return the syntax of the lines that are public in each of `resources`. The default is that of keys."""
+    """Return the syntax of the lines that are public in each of `resources`. Public keys are public in any file."""
     syntaxes = set(map(_syntax_of, resources))
     shared_syntax = syntaxes.pop() if len(syntaxes) == 1 else None
     return shared_syntax or _PUBLIC_KEY
