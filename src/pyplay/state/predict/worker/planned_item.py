@@ -24,20 +24,18 @@ from pyplay.base.diagnostics.errors import (
     HostUnreachable,
     RunnerError,
     TemplateError,
-    UndefinedError,
 )
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
 from pyplay.state.calls.examine import find_unchanged
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.conditions import truth_of
-from pyplay.state.plan.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, UNSEEN, Forecast
+from pyplay.state.plan.model.forecast import ABSENT, OPEN_ENDED, UNSEEN
 from pyplay.state.plan.model.read_only_tasks import leaves_nothing
 from pyplay.state.plan.model.steps import CONTROLLER, Step, Verdict, only_changes_caches, only_refreshes
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.plan.snapshot.replay_keys import ReplayKey
 from pyplay.state.predict.worker.expectation import ExpectedItem
-from pyplay.state.predict.worker.forecast_log import variables_of
 from pyplay.state.predict.worker.item_draft import ItemDraft
 from pyplay.state.predict.worker.planned_conditions import PlannedConditions
 from pyplay.state.predict.worker.planned_lifecycle import PlannedLifecycle
@@ -63,12 +61,13 @@ from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterable
+    from collections.abc import Awaitable, Iterable
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.state.lifecycle.triggers import TaskRunFactory
     from pyplay.state.predict.worker.expectation import Reach
     from pyplay.state.predict.worker.item_probe import ItemProbe
+    from pyplay.state.predict.worker.planned_variables import PlannedVariables
     from pyplay.state.recording.worker.attachments import Signature
     from pyplay.tasks.contract.messages import IncludeCall
     from pyplay.tasks.item_outcome import ItemOutcome
@@ -81,11 +80,9 @@ class PlannedItem:
     Args:
         uncertainty: Why the real run may not reach the item, or None if it is certain to.
         reach: Whether the run is certain or expected to reach it.
-        guessed_after: Returns the name of an `UNSEEN` task, if the item has read a variable that is wrong in case that
-            task writes anything. Otherwise it returns "". Such a task counts as no change, but the plan has not run it.
+        variables: Knows which of the task's variables are unknown or guessed.
         has_rescue: Whether a `rescue` section would handle its failure.
         action_run: Runs the actions of lifecycle rules. None if the item needs no lifecycle handling.
-        retry: Set if a failure would begin a block again. It is then called with the reason, instead of failing.
 
     Once the item is planned, `signature` has a digest of all that decides what it does, if the plan needs one.
     """
@@ -95,11 +92,10 @@ class PlannedItem:
         probe: ItemProbe,
         uncertainty: Uncertainty | None,
         reach: Reach,
-        guessed_after: Callable[[], str],
+        variables: PlannedVariables,
         *,
         has_rescue: bool,
         action_run: TaskRunFactory | None,
-        retry: Callable[[str], None] | None = None,
     ) -> None:
         self._probe = probe
         self._recorder = probe.recorder
@@ -107,8 +103,7 @@ class PlannedItem:
         self._draft = ItemDraft(probe, has_rescue=has_rescue)
         self._conditions = PlannedConditions(uncertainty)  # an unknown `when` sets its `uncertainty`, too
         self._reach = reach
-        self._guessed_after = guessed_after
-        self._retry = retry
+        self._variables = variables
         self.signature: Signature | None = None
         self._remote: TaskRemote | None = None  # the connection that the item's probe has used
         self._lifecycle: PlannedLifecycle | None = None
@@ -143,11 +138,6 @@ class PlannedItem:
             return (self._draft.new_step(Verdict.FAILURE, settled=settled, reason=reason, answer=answer),)
         return () if planned is None else (planned,)
 
-    @property
-    def _variables_forecast(self) -> Forecast:
-        """What earlier tasks may do to the host's variables, as opposed to its machine."""
-        return self._probe.forecasts.forecast(variables_of(self._item.host))
-
     # -- whether it runs -----------------------------------------------------------------------------------------
 
     async def _decide(self, proceed: RunItem) -> Result:
@@ -162,9 +152,7 @@ class PlannedItem:
                     self._check_include()
                 self._mark_variables_if_guessed(result)
         except AuthorError as error:
-            uncertainty = self._conditions.uncertainty or uncertainty_about(
-                error, self._variables_forecast, self._guessed_after()
-            )
+            uncertainty = self._conditions.uncertainty or self._variables.uncertainty_about(error)
             if uncertainty is None:
                 return author_failure(error)
             result = self._leave_undecided(uncertainty)
@@ -202,7 +190,7 @@ class PlannedItem:
         is a failure, this raises UnknownUseError, since a planned failure would keep the apply from running the task.
         """
         step = self._draft.step
-        cause = self._guessed_after()
+        cause = self._variables.guessed_after
         # `guessed`: the item has itself read the host after an `UNSEEN` task.
         if step and step.guessed and self._draft.answer is not None:
             cause = cause or self._probe.forecast.task_with_mark(UNSEEN)
@@ -297,11 +285,11 @@ class PlannedItem:
     def _unless_retried(self, result: Result) -> Result:
         """Return `result`. Raises UnknownUseError if it is a failure after which its block begins again."""
         task = self._item.task
-        if self._retry is None or not result.get("failed") or result.get("unreachable"):
+        if not self._variables.is_in_retried_block or not result.get("failed") or result.get("unreachable"):
             return result
         if not lenient_flag(self._item.templar(), task.ignore_errors, "ignore_errors"):
             reason = f"whether a block succeeds when it is retried; its task '{task.label}' fails in the plan"
-            self._retry(reason)
+            self._variables.note_retry(reason)
             Unknown(reason).refuse()
         return result
 
@@ -386,7 +374,7 @@ class PlannedItem:
         except ActionFailed as error:
             if (unknown := find_causing_unknown(error)) is not None:
                 unknown.refuse()
-            if cause := self._variables_forecast.task_with_mark(OPEN_ENDED):  # an unloaded include, say
+            if cause := self._variables.forecast().task_with_mark(OPEN_ENDED):  # an unloaded include, say
                 Unknown(f"software or files that '{cause}' may install or create").refuse()
             self._probe.defer_if_fixable(error)
             raise
@@ -439,18 +427,3 @@ def _is_listed_work(step: Step) -> bool:
     if step.harmless or step.is_expected_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
         return False
     return step.verdict is not Verdict.NONE or not step.settled
-
-
-def uncertainty_about(error: AuthorError, forecast: Forecast, guessed_after: str) -> Uncertainty | None:
-    """Return why the real run may not hit `error`, or None if it is certain to.
-
-    `forecast` describes the host's variables. For example, an undefined variable may yet be set by a task that the plan
-    could not run. `guessed_after` names such a task that may have made another variable wrong.
-    """
-    unknown = find_causing_unknown(error)
-    if unknown is not None:
-        return Uncertainty(unknown.reason, unknown.decided_by)
-    if guessed_after:
-        return Uncertainty(f"the effect of '{guessed_after}'; currently: {error}")
-    cause = forecast.task_with_mark(OPEN_ENDED, NEW_FACTS) if isinstance(error, UndefinedError) else ""
-    return Uncertainty(f"the variables that '{cause}' sets; currently: {error}") if cause else None
