@@ -1,7 +1,6 @@
-"""Notice that a run has locked pyplay out of a machine, while the connection to that machine is still open.
+"""Test a new login on each machine that an operation changes, and act on a refusal as the user has chosen.
 
-Say that a task breaks `sshd_config`. The open connection still works, but the next run could not log in. So the runs
-that change machines go through a `LoginGuard`:
+The `LoginGuard` works in these steps:
 
 1. It notes each machine that a task changes (`changed`).
 2. Before the run closes the connection to such a machine, it tries a new login (`check`; see `tasks.login_check`).
@@ -16,49 +15,37 @@ from __future__ import annotations
 from collections import defaultdict
 from contextlib import ExitStack, closing, contextmanager, nullcontext
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.shortening import shorten
-from pyplay.history.findings import LOGIN, Finding
-from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import stable_address
-from pyplay.language.playbook.model import TaskKind
-from pyplay.report.shown import join_names, one_line
 from pyplay.run.runs import run_playbooks, start_workers
-from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.state.lockout.change_observer import ChangeObserver
+from pyplay.state.lockout.lockout_messages import Answer, FailedLogin, LockoutMessages
 from pyplay.state.plan.model.reversibility import tasks_with_undo
-from pyplay.state.plan.model.traits import restarts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import ResultView
     from pyplay.executor.zygote import Zygote
-    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Play
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.runs import Tracking
     from pyplay.run.worker_session import WorkerSession
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.state.plan.model.steps import Plan
-    from pyplay.tasks.contract.messages import HeldRound, TaskResult
+    from pyplay.tasks.contract.messages import HeldRound
     from pyplay.tasks.login_check import LoginOutcome, Verdict
     from pyplay.tasks.run_mode import RunMode
 
+# The values of the option `--on-lockout`.
 ASK, UNDO, WARN, IGNORE = "ask", "undo", "warn", "ignore"
-_AGAIN = "again"
-_MAX_REASON_LENGTH = 500
-_OTHER_WAY = "if this was unintended, log in as another user or at the machine's console"
-_IF_GONE = "this is expected if the playbook shut down or removed the host; if not, log in at the host's console"
 
 
 class _Change(NamedTuple):
-    """The tasks of `host` in `run` have changed a machine. `last` names the latest change, and `play` has made it."""
+    """The changes to one machine: `run` made them for `host`. `last` names the latest one, which is from `play`."""
 
     run: WorkerSession
     host: str
@@ -71,9 +58,9 @@ class LoginGuard(ExitStack):
 
     Attributes:
         choice: What to do about a refused login: `ASK`, `UNDO` or `WARN`. With `IGNORE`, no login is tried.
-        can_undo: Whether the ledger has what is needed to take the operation back.
-        plan: The plan of an apply, which says which tasks an undo can take back.
-        locked_out: The machines that refuse a new login, and whose changes are to be taken back.
+        can_undo: Whether the ledger has what is needed to undo the operation.
+        plan: The plan of an apply, which says which tasks can be undone.
+        locked_out: The machines that refuse a new login, and whose changes are to be undone.
         undoing: Those machines, once that undo has begun. They are reached only over the connections that are open.
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
@@ -85,14 +72,14 @@ class LoginGuard(ExitStack):
     def __init__(self, project: Project, console: Console, operation: str, *, auto_approve: bool) -> None:
         super().__init__()
         self._project = project
-        self._console = console
-        self._operation = operation
+        self._messages = LockoutMessages(project, console, operation)
         chosen = project.request.on_lockout or project.settings.on_lockout
         choice = chosen or (WARN if auto_approve else ASK)
         if choice == ASK and not console.terminal.interactive:
             choice = WARN
         self.choice = choice
-        self._is_unintended = choice == WARN and chosen != WARN  # whether a lockout is not the user's choice
+        # Whether a lockout counts as an accident: the guard can only warn, but the user has not asked it to.
+        self._is_unintended = choice == WARN and chosen != WARN
         # A destroy is meant to remove everything, which may include the login.
         self._stops_rollouts = self._is_unintended and operation != "destroy"
         self.can_undo = operation != "undo"
@@ -110,7 +97,7 @@ class LoginGuard(ExitStack):
 
         # Filled while tasks and removals change the machines.
         self._unchecked: dict[str, _Change] = {}  # the changed machines whose login has yet to be tried
-        self._with_undo: set[str] = set()  # the machines that have a change which an undo takes back
+        self._with_undo: set[str] = set()  # the machines that have a change which can be undone
         self._without_undo: dict[str, str] = {}  # by machine, the latest change for which no undo is known
         self._is_rolling = False  # whether the current batch is one of a rolling play
 
@@ -170,7 +157,7 @@ class LoginGuard(ExitStack):
         """Return `context` of `run`, changed so that the guard learns of changes, and checks the hosts that leave."""
         if self.undoing:
             return context
-        observer = _ChangeObserver(context.observer, self, run, reports_batches=has_own_batches)
+        observer = ChangeObserver(context.observer, self, run, reports_batches=has_own_batches)
         return replace(context, observer=observer, may_leave=self._may_leave)
 
     @property
@@ -192,7 +179,7 @@ class LoginGuard(ExitStack):
         """Check those of `machines` that have changed, and return those that refuse. Only `check` reports them."""
         from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
 
-        by_verdict = self._outcomes({name: change for name, change in self._unchecked.items() if name in machines})
+        by_verdict = self._try_logins({name: change for name, change in self._unchecked.items() if name in machines})
         # A machine that has refused before stays unchecked, so that `check` tells the user that it works again.
         for machine in by_verdict[Verdict.WORKS].keys() - self._refusing:
             del self._unchecked[machine]
@@ -223,8 +210,9 @@ class LoginGuard(ExitStack):
         """Note that `run`, by default the latest, has made the change `name` on `machine` for `host`, or may have."""
         if not self._runs or self.undoing or self.choice == IGNORE:
             return
-        run, earlier = run or self.latest_run, self._unchecked.get(machine)
-        if earlier is not None and not is_sure:  # the last change that is certain keeps the blame
+        run = run or self.latest_run
+        earlier = self._unchecked.get(machine)
+        if earlier is not None and not is_sure:  # messages name the last change that is certain
             name = earlier.last
         if earlier is not None and earlier.run is not run:
             # The earlier run stays in use: removals have opened more Runners than the handlers after them.
@@ -239,9 +227,12 @@ class LoginGuard(ExitStack):
         else:
             self._without_undo[machine] = name
 
+    def has_planned_undo(self, host: str, address: str) -> bool:
+        """Whether the plan knows an undo for the task at `address` on `host`."""
+        return (host, address) in self._planned_undos
+
     @cached_property
-    def planned_undos(self) -> Collection[tuple[str, str]]:
-        """The host and address of each task for which the plan knows an undo."""
+    def _planned_undos(self) -> Collection[tuple[str, str]]:
         return tasks_with_undo(self.plan) if self.plan else ()
 
     def shut_down(self, machine: str) -> None:
@@ -250,7 +241,7 @@ class LoginGuard(ExitStack):
         self.lost.add(machine)
 
     def _may_leave(self, hosts: Collection[str]) -> bool:
-        """Check the machines that `hosts` have changed, before those leave the run. Return whether to go on."""
+        """Check the machines that `hosts` have changed, before those leave the run. Return whether to continue."""
         leaving = set(hosts)
         self._check([machine for machine, change in self._unchecked.items() if change.host in leaving])
         return not self.has_stopped
@@ -270,14 +261,16 @@ class LoginGuard(ExitStack):
         return not self.has_stopped
 
     def check(self, last_use: Callable[[WorkerSession], None] | None = None) -> bool:
-        """Check all changed machines, and close the workers unless one is `locked_out`. Return whether to go on.
+        """Check all changed machines, and close the workers unless one is `locked_out`. Return whether to continue.
 
-        In between, `last_use` gets the workers of the latest run.
-        """
+        In between, `last_use` gets the workers of the latest run."""
         self._check(list(self._unchecked))
         self._is_rolling = False
-        self._name_untested()
-        self.has_stopped |= self._is_unintended and not self.with_removals.isdisjoint(self._refusing | self.lost)
+        self._messages.note_untested(self._untested)
+        self._untested = {}
+        removal_broke_login = not self.with_removals.isdisjoint(self._refusing | self.lost)
+        if self._is_unintended and removal_broke_login:
+            self.has_stopped = True
         if last_use is not None and self._runs and self._runs[-1].is_usable:
             last_use(self._runs[-1])
         if not self.locked_out:
@@ -286,9 +279,9 @@ class LoginGuard(ExitStack):
         return not self.has_stopped
 
     def begin_undo(self, mode: RunMode) -> None:
-        """Begin to take back the changes of the machines that are `locked_out`. The next `check` is about those.
+        """Begin to undo the changes of the machines that are `locked_out`. The next `check` is about those.
 
-        The workers that are still connected to them go on in `mode`.
+        The workers that are still connected to them continue in `mode`.
         """
         self.undoing = self.locked_out
         self._unchecked = dict(self.locked_out)
@@ -301,11 +294,11 @@ class LoginGuard(ExitStack):
     def ask_locked_out(
         self, machines: Iterable[str], mode_for: Callable[[str, Sequence[str]], RunMode]
     ) -> Iterator[tuple[Sequence[str], ResultView]]:
-        """Like `_ask`, for `machines` that are `undoing`. `mode_for` gets a host and its machines."""
+        """Like `_run_in_workers`, for `machines` that are `undoing`. `mode_for` gets a host and its machines."""
         changes = {machine: self.undoing[machine] for machine in machines}
-        return self._ask(changes, lambda change, names: mode_for(change.host, names))
+        return self._run_in_workers(changes, lambda change, names: mode_for(change.host, names))
 
-    def _ask(
+    def _run_in_workers(
         self, changes: Mapping[str, _Change], mode_for: Callable[[_Change, Sequence[str]], RunMode]
     ) -> Iterator[tuple[Sequence[str], ResultView]]:
         """Run a round for each host that has made `changes`, in the worker that is connected to its machines.
@@ -329,24 +322,31 @@ class LoginGuard(ExitStack):
     def _check(self, machines: Collection[str]) -> None:
         """Try a new login on `machines`, and act on a refusal as the user has chosen."""
         changes = {machine: self._unchecked.pop(machine) for machine in machines}
-        while refusing := self._refusals(changes):
+        while refusing := self._try_and_report(changes):
             changes = {machine: changes[machine] for machine in refusing}
-            # An undo needs the open connection. The user is offered one only if it would take back some change.
-            mendable = [machine for machine in refusing if self.can_undo and refusing[machine].is_connected]
-            offered = [machine for machine in mendable if machine in self._with_undo]
-            choice = self._ask_user(refusing, offered) if self.choice == ASK else self.choice
-            if choice == _AGAIN:
+            # An undo needs the open connection.
+            undoable = [machine for machine in refusing if self.can_undo and refusing[machine].is_connected]
+            answer = self._decide(refusing, undoable)
+            if answer is Answer.TEST_AGAIN:
                 continue
-            if choice != UNDO:
+            if answer is Answer.UNDO:
+                self.has_stopped = True
+                for machine in undoable:
+                    self.locked_out[machine] = changes[machine]
+                    self._messages.record_undo(changes[machine].host, machine, refusing[machine].reason)
+            else:
                 self._stop_rollout(refusing)
-                return
-            self.has_stopped = True
-            for machine in mendable:
-                self.locked_out[machine] = changes[machine]
-                if self._console.history is not None:
-                    failure = f"locked out of {machine}: {refusing[machine].reason}"
-                    self._console.history().reverted(changes[machine].host, "Test a new login", "", (), failure)
             return
+
+    def _decide(self, refusing: Collection[str], undoable: Collection[str]) -> Answer:
+        """Return what to do about the `refusing` machines. An undo is offered only if it would revert some change."""
+        if self.choice != ASK:
+            return Answer.UNDO if self.choice == UNDO else Answer.CONTINUE
+        answer = self._messages.ask(refusing, offers_undo=not self._with_undo.isdisjoint(undoable))
+        if answer is None:
+            self.has_stopped = True  # without an answer, no further host is put at risk
+            return Answer.CONTINUE
+        return answer
 
     def _stop_rollout(self, refusing: Collection[str]) -> None:
         """End the operation if a rolling play is why machines are `refusing`: its next batch would do the same."""
@@ -355,12 +355,9 @@ class LoginGuard(ExitStack):
         causes = sorted(machine for machine in refusing if self._is_due_to_rollout[machine])
         if self._stops_rollouts and causes:
             self.has_stopped = True
-            self._console.write_note(
-                f"No further batch starts, because a rolling play locked you out of {join_names(causes)}. "
-                "If that is intended, rerun with --on-lockout warn, and use --limit to select the remaining hosts.\n"
-            )
+            self._messages.note_stopped_rollout(causes)
 
-    def _outcomes(self, changes: Mapping[str, _Change]) -> dict[Verdict, dict[str, LoginOutcome]]:
+    def _try_logins(self, changes: Mapping[str, _Change]) -> dict[Verdict, dict[str, LoginOutcome]]:
         """Log in to the machines of `changes`, and return their outcomes by verdict."""
         from pyplay.tasks.login_check import LoginCheckMode, LoginOutcome, Verdict  # noqa: PLC0415  # it loads the workers' code
 
@@ -370,145 +367,55 @@ class LoginGuard(ExitStack):
             )
 
         by_verdict: dict[Verdict, dict[str, LoginOutcome]] = {verdict: {} for verdict in Verdict}
-        for machines, result in self._ask(changes, mode_for):
+        for machines, result in self._run_in_workers(changes, mode_for):
             untested = LoginOutcome(Verdict.UNTESTED, str(result.get("msg")))  # if the round itself has failed
             for machine in machines:
                 outcome = result[machine] if isinstance(result.get(machine), LoginOutcome) else untested
-                by_verdict[outcome.verdict][machine] = outcome._replace(reason=self._shown(outcome.reason))
+                reason = self._messages.printable(outcome.reason)
+                by_verdict[outcome.verdict][machine] = outcome._replace(reason=reason)
         for machine in by_verdict[Verdict.WORKS]:
             self._is_due_to_rollout.pop(machine, None)
         if by_verdict[Verdict.REFUSED] and (spare := self._project.caller.spare_workers):
             spare.close()  # what follows must not depend on a login that cannot be repeated
         return by_verdict
 
-    def _refusals(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:
+    def _try_and_report(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:
         """Log in to the machines of `changes`, report what fails, and return the outcomes of those that refuse."""
         if not changes:
             return {}
         from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
 
-        by_verdict = self._outcomes(changes)
+        by_verdict = self._try_logins(changes)
         working = by_verdict[Verdict.WORKS]
         refusing = by_verdict[Verdict.REFUSED]
         gone = by_verdict[Verdict.GONE]
         self._untested |= {machine: outcome.reason for machine, outcome in by_verdict[Verdict.UNTESTED].items()}
         # A machine that is gone after a failed task was not shut down on purpose.
-        self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)
+        if self.choice == UNDO and not self.failed.isdisjoint(gone):
+            self.has_stopped = True
         self.lost = self.lost.difference(working).union(gone)
-        if mended := sorted(self._refusing.intersection(working)):
-            login = "The original login" if self.undoing else "The login"
-            self._console.write_note(f"{login} works again on {join_names(mended)}.\n")
+        restored = sorted(self._refusing.intersection(working))
         self._refusing = self._refusing.difference(working).union(refusing)
-        for machine in (*mended, *refusing):
-            self._note_in_status(machine, refusing[machine].reason if machine in refusing else "")
-        for names, outcome, notes, _ in self._grouped(gone, changes):
-            message = f"{names} no longer responds, and the existing connection was lost: {outcome.reason}"
-            self._console.warn(Diagnostic("host-gone", message, notes=notes, help=_IF_GONE, severity=Severity.WARNING))
-        for names, outcome, notes, hint in self._grouped(refusing, changes):
-            lost = "" if outcome.is_connected else ", and the existing connection was lost"
-            message = f"the {self._operation} locked you out of {names}{lost}: {outcome.reason}"
-            if self.undoing:
-                message = f"the undo did not fix the login; you are still locked out of {names}: {outcome.reason}"
-            self._console.warn(Diagnostic("locked-out", message, notes=notes, help=hint, severity=Severity.WARNING))
+
+        after_undo = bool(self.undoing)
+        if restored:
+            self._messages.note_restored(restored, after_undo=after_undo)
+        for machine in restored:
+            self._messages.update_status(machine, "")
+        for machine, outcome in refusing.items():
+            self._messages.update_status(machine, outcome.reason)
+        self._messages.warn_of_gone(self._failures(gone, changes))
+        self._messages.warn_of_lockouts(self._failures(refusing, changes), after_undo=after_undo)
         return refusing
 
-    def _grouped(
-        self, outcomes: Mapping[str, LoginOutcome], changes: Mapping[str, _Change]
-    ) -> Iterator[tuple[str, LoginOutcome, tuple[str, ...], str]]:
-        """Yield the names of the machines that have failed alike, their outcome, notes about the first, and advice."""
-        groups: defaultdict[tuple[LoginOutcome, str, str], list[str]] = defaultdict(list)
-        for machine, outcome in sorted(outcomes.items()):
-            groups[outcome._replace(log=()), changes[machine].last, self._advice(machine, outcome)].append(machine)
-        for (outcome, last, advice), machines in groups.items():
-            log = (f"{machines[0]} logged: {line}" for line in outcomes[machines[0]].log)
-            yield join_names(machines), outcome, tuple(map(self._shown, (*log, f"the last change was {last}"))), advice
-
-    def _advice(self, machine: str, outcome: LoginOutcome) -> str:
-        if self._operation == "undo":
-            return f"an undo cannot be rolled back; {_OTHER_WAY}"
-        if not (self.can_undo and outcome.is_connected):
-            return _OTHER_WAY
-        if machine in self._without_undo:
-            return f"{_OTHER_WAY}; pyplay cannot fully roll back {self._shown(self._without_undo[machine])}"
-        return (
-            f"{_OTHER_WAY}; next time, use --on-lockout undo to roll back automatically" if self.choice == WARN else ""
-        )
-
-    def _ask_user(self, refusing: Collection[str], mendable: Sequence[str]) -> str:
-        answers = {"t": _AGAIN, "g": WARN}
-        offer = ""
-        if mendable:
-            answers["u"] = UNDO
-            offer = f"[u]ndo the {self._operation}, "
-        names = join_names(sorted(refusing))
-        still_open = " The existing connection is still open." if mendable else ""
-        self._console.write_note(f"You are locked out of {names}.{still_open}\n")
-        question = f"{offer}[t]est the login again, or [g]o ahead and stay locked out? "
-        try:
-            while (typed := self._console.terminal.ask(question, echo=True)) is not None:
-                if choice := answers.get(typed.strip().lower()[:1]):
-                    return choice
-        except KeyboardInterrupt:
-            self._console.write_note(f"\nYou are still locked out of {names}.\n")
-            raise
-        self.has_stopped = True  # without an answer, no further host is put at risk
-        return WARN
-
-    def _name_untested(self) -> None:
-        groups: defaultdict[str, list[str]] = defaultdict(list)
-        for machine, reason in sorted(self._untested.items()):
-            groups[reason].append(machine)
-        self._untested = {}
-        for reason, machines in groups.items():
-            why = reason or "pyplay has no direct connection to the host"
-            self._console.write_note(f"Not tested with a new login: {join_names(machines)} ({why}).\n")
-
-    def _shown(self, text: str) -> str:
-        return shorten(one_line(self._project.secrets.mask(text)), _MAX_REASON_LENGTH)
-
-    def _note_in_status(self, machine: str, reason: str) -> None:
-        """Tell the status why `machine` refuses the login, or without a `reason` that it no longer does."""
-        if self._console.history is not None:
-            address = str(self._project.identities.of(machine))
-            self._console.history().add_finding(Finding("", "", machine, address, LOGIN, reason, bool(reason)))
-
-
-class _ChangeObserver(ForwardingObserver):
-    """Tells `guard` of each task that has changed a machine, or may have."""
-
-    def __init__(self, observer: Observer, guard: LoginGuard, run: WorkerSession, *, reports_batches: bool) -> None:
-        super().__init__(observer)
-        self._guard = guard
-        self._run = run
-        self._reports_batches = reports_batches
-
-    def batch_made(self, batch: object) -> None:
-        if self._reports_batches:
-            self._guard.begin_batch(is_rolling=cast("Batch", batch).rollout.is_rolling)
-        super().batch_made(batch)
-
-    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        traits = traits_of(task.resolved_action)
-        machine = result.delegate or result.host
-        has_failed = (
-            result.failed and not (result.ignored or result.halts) and (traits.may_manage or traits.runs_command)
-        )
-        has_changed = result.changed and not result.check_mode and traits.contacts_host and not traits.reads
-        if has_changed or has_failed or result.in_doubt:
-            name = f"'{task.titled(result.name or task.action)}'"
-            touched = {touched_machine for touched_machine, _, _ in result.touched}
-            play = self._run.project.loader.plays[task.play_id]
-            for changed in touched or [machine]:
-                self._guard.changed(changed, result.host, name, play, self._run, is_sure=has_changed or result.in_doubt)
-                if task.kind is not TaskKind.HANDLER:  # an undo runs a handler again
-                    is_known = (result.host, task.address) in self._guard.planned_undos
-                    self._guard.note_undo(changed, name, is_known=is_known)
-            if task.kind is TaskKind.TASK and restarts(task.args):
-                self._guard.restarts[result.host, stable_address(task.address)] = machine
-        if (result.failed or result.unreachable) and not result.ignored:
-            self._guard.failed.add(machine)
-        if result.unreachable:
-            self._guard.lost.add(machine)
-        if result.result.get("shutdown") is True:
-            self._guard.shut_down(machine)
-        super().result_received(iterator, task, result)
+    def _failures(self, outcomes: Mapping[str, LoginOutcome], changes: Mapping[str, _Change]) -> dict[str, FailedLogin]:
+        """Return what the messages need to know about each machine of `outcomes`."""
+        failures: dict[str, FailedLogin] = {}
+        for machine, outcome in outcomes.items():
+            advice = self._messages.advice(
+                can_undo=self.can_undo and outcome.is_connected,
+                change_without_undo=self._without_undo.get(machine),
+                suggests_undo=self.choice == WARN,
+            )
+            failures[machine] = FailedLogin(outcome, changes[machine].last, advice)
+        return failures
