@@ -263,7 +263,8 @@ class LoginGuard(ExitStack):
     def check(self, last_use: Callable[[WorkerSession], None] | None = None) -> bool:
         """Check all changed machines, and close the workers unless one is `locked_out`. Return whether to continue.
 
-        In between, `last_use` gets the workers of the latest run."""
+        In between, `last_use` gets the workers of the latest run.
+        """
         self._check(list(self._unchecked))
         self._is_rolling = False
         self._messages.note_untested(self._untested)
