@@ -10,7 +10,7 @@ import pytest
 from pyplay.language.playbook.model import TaskKind
 from pyplay.state.plan.model.forecast import Forecast
 from pyplay.state.plan.model.steps import Verdict
-from pyplay.state.predict.worker.probes import judge
+from pyplay.state.predict.worker.probes import classify
 
 TOP = "{{ playbook_dir }}"
 PACK = """\
@@ -39,7 +39,7 @@ def test_the_removal_of_what_a_listed_task_may_leave_is_listed(pyplay, makers):
 @pytest.mark.parametrize(("is_handler", "verdict"), [(True, Verdict.ACTION), (False, Verdict.NONE)])
 def test_a_notified_reload_of_systemd_is_an_action(is_handler, verdict):
     task = SimpleNamespace(resolved_action="ansible.builtin.systemd", kind=TaskKind.HANDLER if is_handler else None)
-    judged = judge(
+    classification = classify(
         task,
         {"daemon_reload": True},
         {"changed": False},
@@ -49,4 +49,4 @@ def test_a_notified_reload_of_systemd_is_an_action(is_handler, verdict):
         unsure=False,
         earlier_work="",
     )
-    assert judged.verdict is verdict
+    assert classification.verdict is verdict

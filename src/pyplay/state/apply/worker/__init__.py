@@ -1,1 +1,1 @@
-"""Run each task as far as its step allows. Start at `apply_mode`; `apply.controller` has an example."""
+"""Run each task as far as its step allows. Start at `apply_mode`; the package `apply` has an example."""

@@ -63,10 +63,12 @@ class ChangedActions:
             targets = {step.delegate or host for host, step in steps}
             # Under `--limit`, the former host may still be the one that a full run selects.
             is_excluded = self._project.options.limit and source not in self._plan.hosts
-            if source and len(targets) == 1 and source not in targets and not is_excluded:
-                host, step = steps[0]
-                if step.counts_as_work and (step.delegate or self._selects_host(address, host)):
-                    moved.append(MovedAction(step.title or step.name, address, source, min(targets)))
+            has_other_target = len(targets) == 1 and source not in targets
+            if not source or not has_other_target or is_excluded:
+                continue
+            host, step = steps[0]
+            if step.counts_as_work and (step.delegate or self._selects_host(address, host)):
+                moved.append(MovedAction(step.title or step.name, address, source, min(targets)))
         return moved
 
     @cached_property
@@ -75,11 +77,8 @@ class ChangedActions:
         running: defaultdict[str, list[tuple[str, Step]]] = defaultdict(list)
         for name, host in planned_hosts(self._plan):
             for step in host.steps:
-                if (
-                    step.verdict in (Verdict.ACTION, Verdict.UNDECIDED)
-                    and not step.is_expected_idle
-                    and is_action(step)
-                ):
+                may_run = step.verdict in (Verdict.ACTION, Verdict.UNDECIDED) and not step.is_expected_idle
+                if may_run and is_action(step):
                     running[stable_address(step.address)].append((name, step))
         return dict(running)
 
@@ -91,7 +90,8 @@ class ChangedActions:
         # Otherwise the configuration must skip it on another host. A command whose `creates` exists has a step.
         for name, other in self._plan.hosts.items():
             guard = self._guards.by_host[name].get(address)
-            if guard and not guard.reads_state and all(stable_address(each.address) != address for each in other.steps):
+            is_decided_by_configuration = guard is not None and not guard.reads_state
+            if is_decided_by_configuration and all(stable_address(each.address) != address for each in other.steps):
                 return True
         return False
 
@@ -119,7 +119,7 @@ class ChangedActions:
     def _is_dropped(self, host: str, action: Action) -> bool:
         """Whether the plan lacks `action` on `host` because of a change in the project."""
         address = Address(action.address).nearest(self._tasks)  # the task, or else the include that loaded it
-        if not address:
+        if not address:  # the task was deleted
             return True
         task = self._tasks[address]
         play = self._project.loader.plays[task.play_id].address
@@ -127,6 +127,7 @@ class ChangedActions:
             return play not in self._plan.undecided_plays and not self._is_partial
         address = stable_address(task.address)
         guard = self._guards.by_host[host].get(address)
+        # It is not dropped if the plan has not reached it, if its work is done, or if it may still run.
         if guard is None or guard.reads_state or restricting_option(self._project):
             return False
         if any(step.is_uncertain and stable_address(step.address) == address for step in self._plan.hosts[host].steps):

@@ -2,35 +2,26 @@
 
 The ordinary scheduler runs them, so includes, loops and handlers behave as they will in the apply. The workers only
 probe each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger,
-the plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
+the plan then gets what only the past can tell: why each resource differs, and which ones no task declares any more.
 
-`describe` turns the finished plan into its document, from which all output is made. `OtherStacks` warns of files that
-another playbook writes too, and `requested_keys` resolves the option `--replace`.
+`describe` turns the finished plan into its document, from which all output is made.
 """
 
 from __future__ import annotations
 
 import tempfile
-from collections import defaultdict
 from contextlib import closing, nullcontext
-from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from functools import partial
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.history.pending_work import stored_form
-from pyplay.language.playbook.addresses import Address, spellings, stable_address
-from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.locks import busy_warning, running_elsewhere
 from pyplay.ledger.machines import is_other_machine
-from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.declarations import own_declarations
-from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.selection import Entries
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.shown import one_line
@@ -40,7 +31,6 @@ from pyplay.scheduler.bystanders import WithoutHosts
 from pyplay.state.plan.model.basis import compare_with_ledger
 from pyplay.state.plan.model.overview import Overview
 from pyplay.state.plan.model.read_only_tasks import declaration_warnings
-from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Basis, Plan
 from pyplay.state.plan.render.document import document_of
 from pyplay.state.plan.render.host_names import host_groups
@@ -48,8 +38,10 @@ from pyplay.state.plan.render.secret_diffs import with_secret_diffs_marked
 from pyplay.state.predict.controller.changed_actions import ChangedActions
 from pyplay.state.predict.controller.early_logins import EarlyLogins
 from pyplay.state.predict.controller.host_dependencies import HostDependencies
+from pyplay.state.predict.controller.other_stacks import OtherStacks
 from pyplay.state.predict.controller.plan_builder import PlanBuilder
 from pyplay.state.predict.controller.planner import Planner
+from pyplay.state.predict.controller.replace_option import requested_keys, unmet_requests
 from pyplay.state.predict.controller.standing_steps import StandingSteps, without_standing
 from pyplay.state.predict.controller.unchanged_hosts import without_unchanged
 from pyplay.state.predict.worker.forecast_log import ForecastLog
@@ -72,7 +64,6 @@ from pyplay.state.recording.controller.plan_drift import warn_of_drift
 from pyplay.state.recording.controller.rollout_recorder import latest_rollouts
 from pyplay.state.recording.controller.sources import sources_of
 from pyplay.state.recording.controller.step_signatures import StepSignatures
-from pyplay.state.recording.edit.editing import matches
 from pyplay.state.recording.git import git_of
 from pyplay.state.recording.worker.ledger_view import LedgerView
 from pyplay.state.recording.worker.protection import check_tasks, refuse
@@ -80,18 +71,16 @@ from pyplay.state.removal.api import Trace, check_options, with_removals
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
     from pyplay.history.pending_work import PendingWork
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.state.plan.model.schema import PlanDocument
-    from pyplay.state.plan.model.steps import Call, Step
     from pyplay.state.predict.controller.guards import Guards
     from pyplay.state.recording.worker.holding import Holding
 
@@ -99,30 +88,38 @@ if TYPE_CHECKING:
 def make_plan(
     project: Project, console: Console, playbooks: Sequence[LoadedPlaybook], holding: Holding | None = None
 ) -> Plan:
-    """Probe the hosts and return the plan. A rollback has a `holding`. Raises AuthorError and KeyboardInterrupt."""
-    # report errors in users' resource declarations before any host is contacted
+    """Probe the hosts and return the plan. Raises AuthorError and KeyboardInterrupt.
+
+    A rollback passes `holding`, which says which hosts and resources it must leave as they are.
+    """
+    # Report errors in users' resource declarations before any host is contacted.
     own_declarations(project.all_directories)
     check_options(project)
     request = project.request
-    asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
-    if uses_ledger(project) or asks_for_ledger or request.skip_unchanged:
+    option_needs_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
+    if uses_ledger(project) or option_needs_ledger or request.skip_unchanged:
         with closing(open_ledger(project)) as ledger:
             return _LedgerPlanning(project, console, ledger, holding).make_plan(playbooks)
-    handlers, _ = _pending_work(project, None, "")
+    handlers = _pending_work(project, None, "").handlers
     plan = _run_planning(project, console, playbooks, None, handlers)
     return with_secret_diffs_marked(plan, project.secret_files, None)
 
 
-def _pending_work(
-    project: Project, ledger: Ledger | None, stack: str
-) -> tuple[dict[str, list[PendingWork]], dict[str, list[PendingWork]]]:
-    """Return by host the handlers and the other work that earlier runs have left for the project's playbooks."""
+class _EarlierWork(NamedTuple):
+    """By host, the handlers and the other work that earlier runs left pending."""
+
+    handlers: dict[str, list[PendingWork]]
+    other_work: dict[str, list[PendingWork]]
+
+
+def _pending_work(project: Project, ledger: Ledger | None, stack: str) -> _EarlierWork:
+    """Return what earlier runs left pending for the project's playbooks."""
     store = pending_store(project, None, ledger, stack)
     added = () if ledger is None else in_ledger(project, ledger, stack).hosts()  # such as those of `add_host`
     hosts = list(map(str, (*project.inventory.hosts, "localhost", *added)))
     handlers = {host: pending for host in hosts if (pending := store.handlers(host))}
     other_work = {host: pending for host in hosts if (pending := store.other_work(host))}
-    return handlers, other_work
+    return _EarlierWork(handlers, other_work)
 
 
 def _run_planning(
@@ -179,7 +176,7 @@ def _run_planning(
 
 
 def _is_only_shown(project: Project, view: LedgerView | None) -> bool:
-    """Whether the steps can do without what only the ledger needs. `--skip-unchanged` compares them with that."""
+    """Whether the steps can omit the data for the ledger. `--skip-unchanged` needs those even if nothing is applied."""
     return project.request.only_shown and not (view and view.notes_variable_reads)
 
 
@@ -233,21 +230,23 @@ class _LedgerPlanning:
         requested = self._request_replacements()
         self._note_new_workspace()
 
-        # The trace is the evidence for orphans. A rollback goes by its records, and has no doubts to settle.
+        # The trace is the evidence for orphans. A rollback relies on its records, so it plans no earlier revision.
         trace = Trace(project, None if self._view.holding else partial(self._plan_revision, checkout.root))
         applied = StepSignatures(ledger, stack)
         plan, standing = self._probe_hosts(playbooks, applied, trace)
 
         contacted = self._machines.machines
         replaced, void = self._replaced_machines()
-        plan = without_standing(plan, applied.rebuilt_hosts(contacted).union(void, standing.reversals.broken_hosts()))
+        # On these machines, the last apply says nothing about what is routine.
+        not_comparable = applied.rebuilt_hosts(contacted).union(void, standing.reversals.broken_hosts())
+        plan = without_standing(plan, not_comparable)
         plan = self._compared_with_last_apply(plan, standing.guards)
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
         OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
         plan = with_secret_diffs_marked(plan, project.secret_files, ledger)
         self._refuse_protected(plan, replaced)
 
-        # What the plan rests on. The apply compares it with what it finds.
+        # What the plan depends on. The apply compares it with what it finds.
         basis = Basis(
             lineage=ledger.lineage(),
             workspace=ledger.workspace,
@@ -263,9 +262,12 @@ class _LedgerPlanning:
         plan = with_removals(project, self._console, ledger, replace(plan, ledger=basis), basis, trace=trace)
         if not (self._view.holding or project.request.no_refresh):
             warn_of_drift(project, ledger, stack, plan)
-        for warning in unmet_requests(plan, requested) if requested else ():
-            project.warn(warning)
-        return without_unchanged(project, ledger, plan, basis, self._dependencies) if self._dependencies else plan
+        if requested:
+            for warning in unmet_requests(plan, requested):
+                project.warn(warning)
+        if self._dependencies is None:  # there is no `--skip-unchanged`
+            return plan
+        return without_unchanged(project, ledger, plan, basis, self._dependencies)
 
     def _request_replacements(self) -> dict[str, set[Key]]:
         """Tell the workers what `--replace` names, and return the resources for each of its addresses."""
@@ -313,6 +315,7 @@ class _LedgerPlanning:
         return replace(plan, pending_work=remaining), standing
 
     def _observing(self, guards: Guards, observer: Observer) -> Observer:
+        """Wrap `observer` for a rollback, or for `--skip-unchanged`."""
         if self._view.holding:
             return WithoutHosts(observer, self._view.holding.roles.omitted)
         if self._view.notes_variable_reads:
@@ -335,14 +338,15 @@ class _LedgerPlanning:
             moved = {
                 host for host, machine in tracker.machines.items() if is_other_machine(contacted.get(host), machine)
             }
-            return summarize(replace(plan, hosts={host: plan.hosts[host] for host in plan.hosts.keys() - moved}), trace)
+            hosts_on_same_machine = {host: plan.hosts[host] for host in plan.hosts.keys() - moved}
+            return summarize(replace(plan, hosts=hosts_on_same_machine), trace)
 
         return with_revision(self._project, root, name, hosts, make_plan)
 
     def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
-        """Return the names that lead to another machine than their entries describe, and all those that may do so.
+        """Return the hosts that are certain to be another machine than the ledger describes, and all that may be.
 
-        `--prune` removes nothing from the latter.
+        `--prune` removes nothing from the latter, which the plan stores as `Basis.void`.
         """
         contacted, recorded = self._machines.machines, MACHINE.read_all(self._ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
@@ -365,111 +369,3 @@ class _LedgerPlanning:
         """Stop if a task would remove a resource that `prevent_destroy` protects."""
         entries_of = self._ledger.entries_without_members
         refuse(check_tasks(plan, lambda scope: {} if scope in replaced else entries_of(scope), self._stack))
-
-
-def _overwrites(call: Call, resource: Resource) -> bool:
-    """Whether `call` changes a line or block, or copies other content over an existing file."""
-    if kind_of(resource.id.kind).is_part:
-        return resource.changes
-    before = resource.before
-    after = resource.after
-    sends_content = "checksum" in call.args  # as `copy` and `template` do
-    return bool(sends_content and before and after and before.get("content") != after.get("content"))
-
-
-class OtherStacks:
-    """Compares `plan`, which is that of `stack`, with the claims of other tasks. It reports through `warn`.
-
-    If another playbook writes other content to a file, the two would undo each other in every run, so the plan warns.
-    """
-
-    def __init__(self, plan: Plan, ledger: Ledger, stack: str, warn: Callable[[Diagnostic], None]) -> None:
-        self._plan = plan
-        self._ledger = ledger
-        self._stack = stack
-        self._report = warn
-        self._warn = cache(self._warning)  # once for all hosts
-
-    def _warning(self, code: str, message: str, hint: str) -> None:
-        self._report(Diagnostic(code, message, help=hint, severity=Severity.WARNING))
-
-    def warn_of_conflicts(self) -> None:
-        """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""
-        for step, entry in self._overwritten():
-            contents = contents_by_stack(entry, self._ledger.arguments)
-            # If both wrote the same content last time, they probably share a role that has changed since.
-            our_content = contents.pop(self._stack, None)
-            for stack, content in contents.items():
-                if content == our_content:
-                    continue
-                what = "a file" if entry.key.kind == "path" else "a line or block of a file"
-                message = f"'{step.name}' overwrites {what} that {stack} writes with different content"
-                hint = "the playbooks overwrite each other's changes; manage the file in only one of them"
-                self._warn("file-of-two-stacks", message, hint)
-
-    def _overwritten(self) -> Iterator[tuple[Step, LedgerEntry]]:
-        """Yield the steps that overwrite a resource which another stack claims, each with its entry."""
-        steps = self._overwriting_steps()
-        entries = self._ledger.find(list(steps)) if steps else {}
-        # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
-        unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
-        for scope, view in each_scope(self._ledger, {key.scope for key in unfound_parts}, Entries.WITHOUT_MEMBERS):
-            entries |= {key: entry for key, entry in view.entries_without_members(scope).items() if key in steps}
-        for key, entry in entries.items():
-            if any(claim.stack != self._stack for claim in entry.claims):
-                yield from ((step, entry) for step in steps[key].values())
-
-    def _overwriting_steps(self) -> Mapping[Key, dict[int, Step]]:
-        """Return the steps that overwrite each resource. Hosts share equal steps, so `id()` keeps each only once."""
-        steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
-        for name, host in self._plan.hosts.items():
-            for step in host.steps:
-                for call in step.calls:
-                    for resource in call.resources:
-                        if _overwrites(call, resource):
-                            steps[key_of(name, step, resource)][id(step)] = step
-        return steps
-
-
-def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict[str, set[Key]]:
-    """Return the existing resources of `stack` that each address names. Raises OptionsError if one names none.
-
-    `--replace` takes a ledger key, like `web1:path:/etc/motd`, or a task's name, id or address. It is resolved before
-    planning, so that a typo is an error at once. After planning, a request that no step has met gets a warning.
-    """
-    keys = {address: set["Key"]() for address in addresses}
-    forms = {address: spellings(address, ledger.codec.item_digest) for address in addresses}
-    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
-    for entry in entries:
-        # The claims of this playbook's tasks that name the resource, and want it to exist.
-        claims = [claim for claim in entry.claims if claim.stack == stack and claim.present and not claim.implied]
-        if not claims:
-            continue
-        for address in addresses:
-            names_claim = any(_names_claim(form, claim) for form in forms[address] for claim in claims)
-            if names_claim or matches(entry, forms[address]):
-                keys[address].add(entry.key)
-    for address in addresses:
-        if not keys[address]:
-            message = f"--replace '{address}' matches no resource managed by {stack}"
-            hint = "specify a task's name or address, or a key from `pyplay ledger list`, such as web1:path:/etc/motd"
-            raise OptionsError.of("no-entry", message, help=hint)
-    return keys
-
-
-def _names_claim(address: str, claim: Claim) -> bool:
-    """Whether `address` is the name, id or address of the claim's task or loop item, or some of its segments."""
-    if address == claim.name:
-        return True
-    stable = stable_address(claim.address)  # without the loop items of includes
-    wholes = (claim.address, claim.address + claim.item, stable, stable + claim.item)
-    return any(Address(whole).has_steps(address) or Address(whole).has_steps(f"id:{address}") for whole in wholes)
-
-
-def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnostic]:
-    """Yield a warning for each address of which `plan` replaces nothing."""
-    replaced = {key_of(host, step, resource) for host, step, _ in plan.replacements for resource in step.managed}
-    unmet = [address for address in keys if keys[address].isdisjoint(replaced)]
-    for address in unmet:
-        hint = "the resource no longer exists, or its task is skipped, not selected, or known only after apply"
-        yield Diagnostic("not-replaced", f"--replace '{address}' has no effect", help=hint, severity=Severity.WARNING)

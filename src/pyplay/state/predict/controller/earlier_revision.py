@@ -33,26 +33,26 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-_STATE = ".pyplay"  # the first apply creates this directory
+_STATE_DIRECTORY = ".pyplay"  # the first apply creates this directory
 _OPTIONS_OF_REVISION = ("playbooks", "inventory", "extra_vars", "module_path", "become", "become_user", "become_method")
 
 
 def with_revision[T](
     project: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
 ) -> T | None:
-    """Return what `work` makes of the revision `name`, as if that were checked out at `root`, limited to `hosts`.
+    """Call `work` with the revision `name`, as if it were checked out at `root`, limited to `hosts`.
 
-    Return None if the revision is what `project` has, or cannot be read, or if `work` fails.
+    Return its result. Return None if the revision equals the current `project` or cannot be read, or if `work` fails.
     """
     reader, writer = os.pipe()
     if (pid := fork()) == 0:
         try:
             null = os.open(os.devnull, os.O_RDWR)
-            for descriptor in range(3):
+            for descriptor in range(3):  # stdin, stdout and stderr
                 os.dup2(null, descriptor)
             result = None
             with suppress(Exception):  # an old revision may fail in any way, as when its vault password has changed
-                result = _run(project, root, name, hosts, work)
+                result = _run_in_child(project, root, name, hosts, work)
             with os.fdopen(writer, "wb") as pipe:
                 pickle.dump(result, pipe)
         finally:
@@ -70,7 +70,7 @@ def with_revision[T](
         os.waitpid(pid, 0)
 
 
-def _run[T](
+def _run_in_child[T](
     current: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
 ) -> T | None:
     ledger = open_ledger(current)  # the parent's connection cannot be shared
@@ -91,15 +91,14 @@ def _run[T](
 
 
 def _is_current(revision: Revision, options: dict[str, Any]) -> bool:
-    """Whether a plan with `options` reads what `revision` has, and finds no file that has been added since."""
+    """Whether the checkout and `options` are those of `revision`, with no new file where the revision looked."""
     records = revision.snapshot.all_records()
     absent = (path for path, status in records_of(records, STAT) if isinstance(status, Failure))
     listings = ((path, names) for path, names in records_of(records, LISTING) if not isinstance(names, Failure))
     with suppress(OSError):
-        return (
-            revision.is_checked_out(options)
-            and list(options["inventory"]) == list(revision.options["inventory"])
-            and not any(Path(path).exists() for path in absent if _STATE not in Path(path).parts)
-            and all(set(os.listdir(path)) - {_STATE} <= set(names) for path, names in listings)  # noqa: PTH208
-        )
+        if not revision.is_checked_out(options) or list(options["inventory"]) != list(revision.options["inventory"]):
+            return False
+        if any(Path(path).exists() for path in absent if _STATE_DIRECTORY not in Path(path).parts):
+            return False
+        return all(set(os.listdir(path)) - {_STATE_DIRECTORY} <= set(names) for path, names in listings)  # noqa: PTH208
     return False

@@ -1,8 +1,9 @@
-"""Have a plan log in to the hosts of a play's later batches while it works on an earlier one.
+"""Speed up a plan by logging in to the hosts of a play's later batches while an earlier batch is planned.
 
 A plan changes nothing, so no host depends on the batch before it. But a login must be one that the plan would make
 anyway. So it is made only for the first task that runs on the host, and only if nothing before that task can skip it or
-change the way in. The first batch must have passed that task, so that a wrong password is not tried on many hosts.
+change how the host is reached. The first batch must have passed that task, so that a wrong password is not tried on
+many hosts.
 """
 
 from __future__ import annotations
@@ -65,9 +66,10 @@ class EarlyLogins(ForwardingObserver):
             return
         self._first_task = None
         context = self._batch.context
-        room = max(0, context.options.forks - len(self._batch.hosts))
+        free_forks = max(0, context.options.forks - len(self._batch.hosts))
         remaining = [host for host in self._later_hosts if host not in context.failed_hosts.out_of_run]
-        if hosts := tuple(host for host in remaining[:room] if not self._later_hosts[host]):
+        hosts = tuple(host for host in remaining[:free_forks] if not self._later_hosts[host])
+        if hosts:
             self._later_hosts.update(dict.fromkeys(hosts, True))
             context.pool.dispatch(LoginRound(task.id, hosts, context.recorder.position))
 
@@ -92,6 +94,7 @@ def _first_task_on_host(iterator: PlayIterator, host: str) -> Task | None:
     if task is None or task.when or task.run_once or task.delegate_to is not None or has_loop(task):
         return None
     traits = traits_of(task.resolved_action)
+    # `ahead` and `detects` are set for actions that call a module, such as `copy` and `package`.
     calls_module = traits.ahead or traits.detects or traits.gathers_facts
     return task if calls_module and not traits.waits else None
 

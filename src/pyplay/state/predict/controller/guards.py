@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.steps import Step
     from pyplay.tasks.contract.messages import TaskResult
 
-_ALL_HOSTS = ""
+_ALL_HOSTS = ""  # in place of a host's name, for a variable that a task sets for all hosts
 _PLAY_HOSTS = PLAY_HOSTS | {"ansible_play_hosts_all"}
 _OWN_NAMES = frozenset({"inventory_hostname", "inventory_hostname_short"})
 
@@ -65,16 +65,16 @@ _NO_GUARD = Guard()
 
 
 class Guards:
-    """Follows the results of a plan. On the `owing` hosts, a change of an earlier run has yet to take effect.
+    """Follows the results of a plan. On `pending_hosts`, a change of an earlier run has yet to take effect.
 
     Attributes:
         by_host: For each host, the guard of each task that was evaluated there, by the task's stable address.
     """
 
-    def __init__(self, owing: Collection[str]) -> None:
+    def __init__(self, pending_hosts: Collection[str]) -> None:
         self.by_host: defaultdict[str, dict[str, Guard]] = defaultdict(dict)
-        self._changed_hosts = set(owing)  # the hosts on which a resource has changed so far
-        self._owing = owing
+        self._changed_hosts = set(pending_hosts)  # the hosts on which a resource has changed so far
+        self._pending_hosts = pending_hosts
         # By observed variable, the hosts on which a change may affect it. `ansible_local` comes from `facts.d`.
         self._observed: dict[str, set[str]] = {"local": set()}
         self._includes: defaultdict[str, dict[str, Guard]] = defaultdict(dict)  # by host and stable address
@@ -89,8 +89,10 @@ class Guards:
         if task.run_once:
             guard = guard._replace(reads_play_hosts=True)
         includes = self._includes.get(result.host)
-        if includes and (include := Address(stable_address(task.address)).parent.nearest(includes)):
-            return guard.joined(includes[include])
+        if includes:
+            enclosing_include = Address(stable_address(task.address)).parent.nearest(includes)
+            if enclosing_include:
+                return guard.joined(includes[enclosing_include])
         return guard
 
     def add(self, task: Task, result: TaskResult, guard: Guard, steps: Sequence[Step]) -> None:
@@ -110,15 +112,16 @@ class Guards:
         elif task.register or not (traits.gathers_facts or traits.is_include_vars):
             # The plan knows the result of a settled read, so no earlier change affects it.
             may_differ = host in self._changed_hosts and any(not step.settled or step.harmless for step in steps)
-            is_affected = may_differ or host in self._owing or any(step.is_new for step in steps)
-            names = names_set_by(result) if not traits.gathers_facts else {str(task.register)}
+            is_affected = may_differ or host in self._pending_hosts or any(step.is_new for step in steps)
+            names = {str(task.register)} if traits.gathers_facts else names_set_by(result)
             self._observe(task, result, names, is_affected=is_affected)
         if any(step.verdict is Verdict.CHANGE and step.is_new for step in steps):
             self._changed_hosts.add(host)
 
     def _observe(self, task: Task, result: TaskResult, names: Iterable[str], *, is_affected: bool) -> None:
+        """Mark the variables `names` as observed, and note whether a change in this plan may affect them."""
         for name in names:
-            affected = self._observed.setdefault(_short(name), set())
+            affected = self._observed.setdefault(_canonical_name(name), set())
             owner = _ALL_HOSTS if task.run_once or task.delegate_facts else result.host
             if is_affected:
                 affected.add(owner)
@@ -126,11 +129,12 @@ class Guards:
                 affected.discard(owner)
 
     def _guard_from(self, reads: Collection[Read], host: str) -> Guard:
+        """Return the guard of a task that `reads` decide on `host`."""
         if not reads:
             return _NO_GUARD
         names = {read.name for read in reads if read.kind == read_log.VARIABLE}
         hosts = {_ALL_HOSTS, host, *(read.name for read in reads if read.kind == read_log.HOST)}
-        observed = [self._observed[name] for name in map(_short, names) if name in self._observed]
+        observed = [self._observed[name] for name in map(_canonical_name, names) if name in self._observed]
         return Guard(
             reads_state=bool(observed) or any(read.kind == read_log.STATE for read in reads),
             follows_change=any(not hosts.isdisjoint(affected) for affected in observed),
@@ -139,6 +143,6 @@ class Guards:
         )
 
 
-def _short(name: str) -> str:
+def _canonical_name(name: str) -> str:
     """Return the same name for all spellings of a fact, such as `ansible_local` and `ansible_facts.local`."""
     return name.removeprefix("ansible_facts.").removeprefix("ansible_")

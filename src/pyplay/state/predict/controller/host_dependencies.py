@@ -1,4 +1,4 @@
-"""For `--skip-unchanged`, follow a plan, and find out what the other hosts need of each host.
+"""For `--skip-unchanged`, find out which hosts can be skipped without taking anything away from the others.
 
 A skipped host stays in its batches, but is not contacted. Each of its tasks is one of these:
 
@@ -35,24 +35,24 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
 
 
-class Need(NamedTuple):
-    """If one of the hosts `of` runs, `host` must run all its tasks. `reason` completes "web1 runs because …"."""
+class Dependency(NamedTuple):
+    """If one of `dependents` runs, `host` must run all its tasks. `reason` completes "web1 runs because …"."""
 
-    of: Collection[str]
+    dependents: Collection[str]
     host: str
     reason: str
 
 
-class Share(NamedTuple):
-    """A task that a host runs on behalf of the hosts `of`. One that `is_separable` can run without its other tasks."""
+class SharedTask(NamedTuple):
+    """A task that a host runs on behalf of `dependents`. If it `is_separable`, the host can skip its other tasks."""
 
-    of: frozenset[str]
+    dependents: frozenset[str]
     label: str
     is_separable: bool
 
 
-class _Lost(NamedTuple):
-    """A variable's value exists only if `needed` runs, and may change if one of `sources` does."""
+class _LostVariable(NamedTuple):
+    """The value of a lost variable exists only if the host `needed` runs, and may change if one of `sources` does."""
 
     needed: str
     sources: frozenset[str]
@@ -67,13 +67,13 @@ class HostTasks:
         lost: The variables that are lost at this point of the plan.
         ever_lost: The names of those that are lost at any point.
         read_by_others: The names that other hosts have read through `hostvars`.
-        lost_includes: By how the addresses of their tasks begin, the `_Lost.sources` of the includes that are skipped.
+        lost_includes: For each include that is skipped, the hosts that may change it, by its address prefix.
     """
 
     def __init__(self) -> None:
         self.replayed: set[str] = set()
-        self.shared: dict[str, Share] = {}
-        self.lost: dict[str, _Lost] = {}
+        self.shared: dict[str, SharedTask] = {}
+        self.lost: dict[str, _LostVariable] = {}
         self.ever_lost: set[str] = set()
         self.read_by_others: set[str] = set()
         self.lost_includes: dict[str, frozenset[str]] = {}
@@ -88,10 +88,10 @@ class HostDependencies(ForwardingObserver):
         super().__init__(observer)
         self._guards = guards
         self.hosts: defaultdict[str, HostTasks] = defaultdict(HostTasks)
-        self.needs: list[Need] = []
+        self.needs: list[Dependency] = []
         self._batch_hosts = self._all_hosts = frozenset[str]()
         # By address, the actions whose condition reads the host's name, for each host that runs them.
-        self._selected: defaultdict[str, dict[str, Share]] = defaultdict(dict)
+        self._selected: defaultdict[str, dict[str, SharedTask]] = defaultdict(dict)
 
     def batch_made(self, batch: object) -> None:
         """Note the hosts of `batch`."""
@@ -101,15 +101,17 @@ class HostDependencies(ForwardingObserver):
         super().batch_made(batch)
 
     def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
-        """Share the actions for which a condition has selected one host of the play, or one of each batch.
+        """SharedTask the actions for which a condition has selected one host of the play, or one of each batch.
 
         An example is `when: inventory_hostname == groups.web[0]`.
         """
         for address, shares in self._selected.items():
-            is_once_per_batch = len({share.of for share in shares.values()}) == len(shares)
-            for host, share in shares.items() if is_once_per_batch else ():
-                of = frozenset(self._batch.play_hosts) if len(shares) == 1 else share.of
-                self.hosts[host].shared[address] = share._replace(of=of)
+            batches = {share.dependents for share in shares.values()}
+            if len(batches) != len(shares):  # the condition selects several hosts of one batch
+                continue
+            for host, share in shares.items():
+                dependents = frozenset(self._batch.play_hosts) if len(shares) == 1 else share.dependents
+                self.hosts[host].shared[address] = share._replace(dependents=dependents)
         self._selected.clear()
         super().play_ended(failed, unreachable)
 
@@ -129,17 +131,19 @@ class HostDependencies(ForwardingObserver):
 
     def _note_undecided(self, task: Task, host: str) -> None:
         if task.run_once or str(task.args.get("_raw_params")).strip() in BATCH_ACTIONS:
-            self.hosts[host].shared[task.address] = Share(self._batch_hosts, str(task.label), is_separable=False)
+            self.hosts[host].shared[task.address] = SharedTask(self._batch_hosts, str(task.label), is_separable=False)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Find out how `task` would be treated if the host of `result` were skipped."""
         is_guarded = iterator.state(result.host).guarded
         super().result_received(iterator, task, result)
-        host, own, steps = result.host, self.hosts[result.host], steps_of(result)
+        host = result.host
+        host_tasks = self.hosts[host]
+        steps = steps_of(result)
         traits = traits_of(task.resolved_action)
         sources = self._lost_sources(task, result)
         if sources and any(step.outlook.assumed and not step.standing for step in steps):
-            self.needs.append(Need(sources, host, f"its task '{task.label}' uses a result of another host"))
+            self.needs.append(Dependency(sources, host, f"its task '{task.label}' uses a result of another host"))
 
         # A handler, a `rescue` or the task that reverses a change would be skipped with the rest of the host.
         leads_to_more = is_guarded or bool(task.notify) or any(step.verdict is Verdict.CHANGE for step in steps)
@@ -149,56 +153,66 @@ class HostDependencies(ForwardingObserver):
         if is_once or (traits.gathers_facts and not is_known):
             # Facts that a skipped command might have changed are not in the plan, and so are gathered again.
             readers = self._batch_hosts if is_once else self._all_hosts
-            own.shared[task.address] = Share(readers, str(task.label), is_separable)
+            host_tasks.shared[task.address] = SharedTask(readers, str(task.label), is_separable)
         elif self._is_selected(task, result):
-            self._selected[task.address][host] = Share(self._batch_hosts, str(task.label), is_separable)
+            self._selected[task.address][host] = SharedTask(self._batch_hosts, str(task.label), is_separable)
 
         if is_known and (result.includes or result.add_hosts or result.add_groups or any(_variables_of(result))):
-            own.replayed.add(task.address)
+            host_tasks.replayed.add(task.address)
         elif result.includes:
-            own.lost_includes[Address(task.address).prefix] = sources | {host}
+            host_tasks.lost_includes[Address(task.address).prefix] = sources | {host}
         if not traits.gathers_facts:
             self._note_variables(result, None if is_known else sources, is_once=is_once)
 
     def _is_selected(self, task: Task, result: TaskResult) -> bool:
+        """Whether `task` is an action that runs because its condition has selected the host by name."""
         is_action = any(step.verdict in (Verdict.ACTION, Verdict.UNDECIDED) for step in steps_of(result))
         return is_action and self._guards.guard_of(task, result).reads_own_name
 
     def _lost_sources(self, task: Task, result: TaskResult) -> frozenset[str]:
-        """Return the `_Lost.sources` of what `task` has read, and note what its host therefore needs."""
+        """Return the hosts that may change the lost variables which `task` reads, and note the dependencies."""
         host = result.host
         reads = result.attachments.variable_reads if result.attachments else NO_VARIABLE_READS
         includes = self.hosts[host].lost_includes
         sources = set[str]().union(*(includes[start] for start in includes if task.address.startswith(start)))
-        for owner, names in ((host, reads.own_names), *((each, reads.other_names) for each in reads.other_hosts)):
+        names_by_owner = [(host, reads.own_names), *((each, reads.other_names) for each in reads.other_hosts)]
+        for owner, names in names_by_owner:
             tasks = self.hosts[owner]
             if owner != host:
                 tasks.read_by_others |= names
-            for name in tasks.lost.keys() if ALL_NAMES in names else tasks.lost.keys() & names:
+            lost_names = tasks.lost.keys() if ALL_NAMES in names else tasks.lost.keys() & names
+            for name in lost_names:
                 needed, its_sources = tasks.lost[name]
                 sources |= its_sources
                 if needed != host:
-                    self.needs.append(Need((host,), needed, f"{host} reads its variable `{name}` in '{task.label}'"))
+                    self.needs.append(
+                        Dependency((host,), needed, f"{host} reads its variable `{name}` in '{task.label}'")
+                    )
         return frozenset(sources)
 
     def _note_variables(self, result: TaskResult, sources: frozenset[str] | None, *, is_once: bool) -> None:
         """Note the variables that `result` sets. Unless `sources` is None, they are lost."""
         for owner, variables in _variables_of(result):
-            for each in self._batch_hosts if is_once and owner == result.host else (owner,):
+            receivers = self._batch_hosts if is_once and owner == result.host else (owner,)
+            for each in receivers:
                 tasks = self.hosts[each]
                 if sources is None:
                     tasks.lost = {name: lost for name, lost in tasks.lost.items() if name not in variables}
                     continue
-                # A shared task runs as soon as any host of its batch does.
-                lost = _Lost(each, sources | self._batch_hosts) if is_once else _Lost(result.host, sources | {owner})
+                if is_once:  # a shared task runs as soon as any host of its batch does
+                    lost = _LostVariable(each, sources | self._batch_hosts)
+                else:
+                    lost = _LostVariable(result.host, sources | {owner})
                 tasks.lost.update(dict.fromkeys(variables, lost))
                 tasks.ever_lost.update(variables)
 
 
 def _variables_of(result: TaskResult) -> Iterator[tuple[str, Mapping[str, object]]]:
     """Yield each host for which `result` sets variables, with their values by the names that templates use."""
-    if registered := result.register_vars or (result.register and {result.register: result.result}):
-        yield result.host, registered
+    if result.register_vars:
+        yield result.host, result.register_vars
+    elif result.register:
+        yield result.host, {result.register: result.result}
     for layer, by_host in result.store.items():
         for host, variables in by_host.items():
             # Any module call may report the interpreter.

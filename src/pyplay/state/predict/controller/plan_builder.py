@@ -71,22 +71,23 @@ class PlanBuilder:
     def add(self, host: str, step: Step, *, is_used: bool = False) -> None:
         """Add the next step of `host`. `is_used` means that its task registers its result."""
         machine = step.scope or host
+        # Two machines with work are enough to know, for any step, that a machine other than its own has some.
         if len(self._first_work) < 2 and machine not in self._first_work and _may_affect_others(step):
             self._add_first_work(machine, host, step)
         if any(other != machine for other in self._first_work):
             step = _after_other_hosts(step, is_used=is_used)
-        self._steps[host].append(self._shared(step))
+        self._steps[host].append(self._deduplicated(step))
 
     def _add_first_work(self, machine: str, host: str, step: Step) -> None:
         for other_host, address in self._first_work.values():
             if address == step.address:  # both hosts run this task, so either may come first in the apply
                 self._steps[other_host] = [
-                    self._shared(_after_other_hosts(each, is_used=False)) if each.address == address else each
+                    self._deduplicated(_after_other_hosts(each, is_used=False)) if each.address == address else each
                     for each in self._steps[other_host]
                 ]
         self._first_work[machine] = host, step.address
 
-    def _shared(self, step: Step) -> Step:
+    def _deduplicated(self, step: Step) -> Step:
         """Return an equal step that another host already has, or else `step`."""
         variants = self._variants[step.address, step.item]
         for variant in variants:

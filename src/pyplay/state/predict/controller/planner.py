@@ -2,7 +2,7 @@
 
 A worker sees one task at a time. It cannot know that the task is in a `rescue` section, or is a handler whose
 notification depends on a command's result. The planner observes the scheduler, tracks that for each host (see
-`Uncertainties`), and sends it along with the task.
+`uncertainties`), and sends it along with the task.
 
 It also makes the steps of what the controller evaluates itself, such as a `meta` task with an unknown condition.
 
@@ -21,17 +21,18 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
-from pyplay.language.playbook.model import Block, Play, Task, TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.resume.journal import names_set_by
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
 from pyplay.scheduler.selection import flushes_handlers, refreshes_inventory
-from pyplay.scheduler.state import Frame, HostState, Phase, Position, give_up
+from pyplay.scheduler.state import give_up
 from pyplay.state.plan.model.forecast import REGROUPS, Effect, first_cause
 from pyplay.state.plan.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Outlook, Step, Verdict
 from pyplay.state.predict.controller.planned_rollouts import PlannedRollouts
+from pyplay.state.predict.controller.uncertainties import Uncertainties
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
@@ -46,9 +47,6 @@ if TYPE_CHECKING:
     from pyplay.state.predict.worker.forecast_log import ForecastLog
     from pyplay.state.removal.orphans.trace import Trace
     from pyplay.tasks.contract.messages import Round, TaskResult
-
-
-_EARLIER_FAILURE = Uncertainty("whether an earlier task fails", contingent=True)
 
 
 class Planner(Observer):
@@ -123,18 +121,20 @@ class Planner(Observer):
         unknown = find_causing_unknown(error)
         if unknown is not None:
             uncertainty = Uncertainty(unknown.reason, unknown.decided_by)
-        elif maker := self._maker_of(task, error.diagnostics[0].code):
-            uncertainty = Uncertainty(f"the effect of '{maker}'; currently: {error}")
+        elif provider := self._possible_provider(task, error.diagnostics[0].code):
+            uncertainty = Uncertainty(f"the effect of '{provider}'; currently: {error}")
         else:
             uncertainty = self._uncertainties.at(host, iterator.state(host))
         if uncertainty is not None:
             self._defer(iterator, task, host, uncertainty)
         return uncertainty is not None
 
-    def _maker_of(self, task: Task, code: str) -> str:
+    def _possible_provider(self, task: Task, code: str) -> str:
         """Return an earlier task that may provide what `task` lacks, according to the `code` of its error, or ""."""
+        if code == "missing-file":
+            return self._local_action
         if code != "missing-role":
-            return self._local_action if code == "missing-file" else ""
+            return ""
         self._forecasts.refresh()
         names = {"roles", str(task.args.get("name"))}
         listed = ControllerFiles(self._forecasts).listed_paths.items()
@@ -151,7 +151,10 @@ class Planner(Observer):
             self._forecasts.add(CONTROLLER, Effect(task=self._first_work, marks=(REGROUPS,)))
 
     def _publish_work(self) -> None:
-        """Tell the workers of the first work. If its result did, timing would decide whether its other hosts see it."""
+        """Tell the workers which task is the first that may change something.
+
+        This is done just before the next task, so that all hosts of that first task are planned alike.
+        """
         if self._first_work:
             self._forecasts.add_work(self._first_work)
 
@@ -177,7 +180,7 @@ class Planner(Observer):
             ends_all_hosts = meta in ("end_play", "end_batch")
             self._uncertainties.add_rest(None if ends_all_hosts else host, uncertainty)
         verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
-        step = _step(task, verdict, uncertainty.reason, harmless=bool(meta))
+        step = _controller_step(task, verdict, uncertainty.reason, harmless=bool(meta))
         if uncertainty.expected is False:
             step = replace(step, outlook=Outlook(expected=Expectation.SKIPPED))
         self._builder.add(host, step)
@@ -223,7 +226,8 @@ class Planner(Observer):
         if result.retried:
             iterator.give_up((host,))
         # The task may fail in the apply, so the plan must show its `rescue` section, too.
-        if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))):
+        may_fail = MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))
+        if state.guarded and may_fail:
             iterator.commit(host, self._uncertainties.with_rescues(state))
         uncertainty = _uncertainty_of(result)
         if uncertainty is not None and result.includes:
@@ -254,7 +258,8 @@ class Planner(Observer):
         for step in steps:
             titled = _with_titles(step, self._titles[host]) if host in self._titles else step
             self._builder.add(host, titled, is_used=bool(task.register))
-            if (step.verdict is Verdict.ACTION or step.may_write) and (step.scope or host) == CONTROLLER:
+            may_create_files = step.verdict is Verdict.ACTION or step.may_write
+            if may_create_files and (step.scope or host) == CONTROLLER:
                 self._local_action = self._local_action or step.name
         new_variables = result.store.get("set_facts", {}).get(host, {})
         for name, value in new_variables.items():
@@ -262,7 +267,7 @@ class Planner(Observer):
                 self._builder.add_unknown_variable(task.address, name)
         if result.failed and not steps_of(result):
             reason = "" if result.private else str(result.result.get("msg"))
-            self._builder.add(host, _step(task, Verdict.FAILURE, reason))
+            self._builder.add(host, _controller_step(task, Verdict.FAILURE, reason))
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record whether `handlers` certainly run."""
@@ -320,7 +325,7 @@ def _uncertainty_of(result: TaskResult) -> Uncertainty | None:
     return None
 
 
-def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) -> Step:
+def _controller_step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) -> Step:
     """Return a step for a task that was handled in the controller, and that therefore has no step from a worker."""
     return Step(
         address=task.address,
@@ -334,119 +339,3 @@ def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) 
         harmless=harmless,
         open_ended=verdict is not Verdict.FAILURE and task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE),
     )
-
-
-class Uncertainties:
-    """The reasons why the hosts of one play may not reach a task.
-
-    Planning still runs through these tasks. However, workers do not predict their changes, and mark them as
-    undecided. This applies to:
-
-    - the tasks of an include that is itself undecided,
-    - the tasks of a `rescue` section,
-    - a handler that may not be notified,
-    - all tasks after an undecided `meta: end_host`, `end_play` or similar.
-
-    An uncertainty's `expected` says whether the task is reached if the host stays as it is now; None means unknown. A
-    `HostState` says where a host is in the play. It has one `Frame` for each block around it.
-    """
-
-    def __init__(self) -> None:
-        # uncertainties about the rest of the play, by host; the key None means all hosts
-        self._rest: dict[str | None, Uncertainty] = {}
-        self._includes: defaultdict[str, list[tuple[Position, Uncertainty]]] = defaultdict(list)  # outermost first
-        # By host, the notified handlers. None means that the handler is certain to run.
-        self._handlers: defaultdict[str, dict[Task, Uncertainty | None]] = defaultdict(dict)
-        self._extended: dict[Block, Block] = {}  # for each block, its copy from `_with_rescue`
-        self._rescues: set[Block] = set()  # the `rescue` sections that those copies have appended
-
-    def at(self, host: str, state: HostState) -> Uncertainty | None:
-        """Return why `host` may not reach the task at `state`, or None if the host is certain to reach it."""
-        if any(frame.block in self._rescues for frame in state.frames):
-            return _EARLIER_FAILURE
-        includes = self._includes[host]
-        # Drop the includes that the host has left.
-        while includes:
-            innermost, _ = includes[-1]
-            if state.position[: len(innermost)] == innermost:
-                break
-            includes.pop()
-        reasons: list[Uncertainty | None] = [uncertainty for _, uncertainty in includes]
-        if (handler := _handler_at(state)) is not None:
-            reasons.append(self._handlers[host].get(handler))
-        reasons += (self._rest.get(host), self._rest.get(None))
-        return _combined([reason for reason in reasons if reason is not None])
-
-    def add_rest(self, host: str | None, uncertainty: Uncertainty) -> None:
-        """Mark the rest of the play as uncertain for `host`, or for all hosts, after a task that may end it."""
-        goes_on = uncertainty.expected is False  # that task is not expected to run
-        first = self._rest.get(host, replace(uncertainty, expected=True))
-        self._rest[host] = first if goes_on else replace(first, expected=None)
-
-    def add_include(self, host: str, state: HostState, uncertainty: Uncertainty) -> None:
-        """Mark the tasks of the include at `state` as uncertain."""
-        self._includes[host].append((state.position, uncertainty))
-
-    def notify(self, host: str, handlers: Sequence[Task], uncertainty: Uncertainty | None) -> None:
-        """Record that `host` notifies `handlers`. `uncertainty` is None if the notification is certain.
-
-        If a handler is notified several times, the most certain notification counts.
-        """
-        pending = self._handlers[host]
-        for handler in handlers:
-            if handler not in pending or _likelihood(uncertainty) > _likelihood(pending[handler]):
-                pending[handler] = uncertainty
-
-    def clear_handler(self, host: str, state: HostState) -> None:
-        """If the task at `state` is a handler, clear its notifications for `host`."""
-        if (handler := _handler_at(state)) is not None:
-            self._handlers[host].pop(handler, None)
-
-    def with_rescues(self, state: HostState) -> HostState:
-        """Return `state`, changed so that each enclosing `rescue` section runs after its block's tasks.
-
-        This is used after a task that may fail, so that the plan covers both the remaining tasks and the rescue.
-        """
-        frames = tuple(map(self._with_rescue, state.frames))
-        return state if frames == state.frames else replace(state, frames=frames)
-
-    def _with_rescue(self, frame: Frame) -> Frame:
-        """Return `frame` with a copy of its block, in which the `rescue` section is appended to the tasks."""
-        block = frame.block
-        if frame.phase is not Phase.TASKS or not block.rescue or block.is_retried:
-            return frame
-        if block not in self._extended:
-            rescue = Block(tasks=block.rescue)
-            self._rescues.add(rescue)
-            extended = replace(block, tasks=[*block.tasks, rescue])
-            self._extended[block] = extended
-            self._extended[extended] = extended  # so that the section is not appended twice
-        return replace(frame, block=self._extended[block])
-
-
-def _combined(uncertainties: Sequence[Uncertainty]) -> Uncertainty | None:
-    """Return the first of the `uncertainties` about one task. The task is expected to run only if all agree on that."""
-    if not uncertainties:
-        return None
-    expectations = {each.expected for each in uncertainties}
-    if False in expectations:
-        return replace(uncertainties[0], expected=False)
-    return replace(uncertainties[0], expected=None if None in expectations else True)
-
-
-def _likelihood(uncertainty: Uncertainty | None) -> int:
-    """Rank a notification, from one that needs a failure up to a certain one."""
-    if uncertainty is None:
-        return 4
-    if uncertainty.contingent:
-        return 0
-    return {False: 1, None: 2, True: 3}[uncertainty.expected]
-
-
-def _handler_at(state: HostState) -> Task | None:
-    """Return the handler that a host in `state` is running, or None."""
-    if state.phase is not Phase.HANDLERS:
-        return None
-    frame = state.frames[-1]
-    handler = frame.items[frame.place - 1]  # the item that the host has entered last
-    return handler if isinstance(handler, Task) else None

@@ -45,8 +45,8 @@ class _Origin(NamedTuple):
     is_new: bool = False
 
 
-class _Host:
-    """What the tasks of one host have passed on so far."""
+class _HostHistory:
+    """What the tasks of one host have set, included and notified so far in the plan."""
 
     def __init__(self) -> None:
         self.variables: dict[str, _Origin] = {}
@@ -61,15 +61,15 @@ class _Host:
 class StandingSteps:
     """Follows the results of a plan, and compares their steps with the `applied` ones.
 
-    On the `owing` hosts, a run or an undo has left handlers pending, so no handler is as in the last apply.
+    On `pending_hosts`, a run or an undo has left handlers pending, so no handler is as in the last apply.
     """
 
-    def __init__(self, applied: StepSignatures, owing: Collection[str]) -> None:
+    def __init__(self, applied: StepSignatures, pending_hosts: Collection[str]) -> None:
         self._applied = applied
-        self._owing = owing
-        self.guards = Guards(owing)
+        self._pending_hosts = pending_hosts
+        self.guards = Guards(pending_hosts)
         self.reversals = PlannedReversals(applied.codec, applied.reversals)
-        self._hosts: defaultdict[str, _Host] = defaultdict(_Host)
+        self._hosts: defaultdict[str, _HostHistory] = defaultdict(_HostHistory)
         self._shared: dict[str, _Origin] = {}  # the variables that a task sets for other hosts, as with `run_once`
 
     def steps_of(self, task: Task, result: TaskResult) -> list[Step]:
@@ -86,8 +86,9 @@ class StandingSteps:
         steps = [replace(step, standing=True) if self.reversals.repeats(result.host, step) else step for step in steps]
         self.guards.add(task, result, guard, steps)
 
-        is_new = any(step.is_new for step in steps) or any(each.is_new for each in by_item.values())
-        host.has_new_step = host.has_new_step or any(step.is_new for step in steps)
+        has_new_step = any(step.is_new for step in steps)
+        host.has_new_step = host.has_new_step or has_new_step
+        is_new = has_new_step or any(each.is_new for each in by_item.values())
         origin = _Origin(_digest([each.digest for each in by_item.values()]), is_new)
         host.latest = origin
         variables = self._shared if task.run_once or task.delegate_facts else host.variables
@@ -99,11 +100,11 @@ class StandingSteps:
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Note that the latest result of its host notifies `handlers`."""
         host = self._hosts[result.host]
-        is_new = host.latest.is_new or result.host in self._owing
+        is_new = host.latest.is_new or result.host in self._pending_hosts
         for handler in handlers:
             host.handlers[handler.address] = host.handlers.get(handler.address, False) or is_new
 
-    def _with_dependencies(self, task: Task, host: _Host, signature: Signature) -> _Origin:
+    def _with_dependencies(self, task: Task, host: _HostHistory, signature: Signature) -> _Origin:
         """Combine `signature` with those of the tasks that the item depends on. It is new if one of them is."""
         if not signature.digest:
             return _Origin(is_new=True)
@@ -115,14 +116,15 @@ class StandingSteps:
 
         is_new = any(each.is_new for each in (*includes, *self._origins(host, signature.names)))
         if task.kind is TaskKind.HANDLER:
-            is_new = is_new or host.handlers.get(task.address, True)  # without a notification, it is still owed
+            is_new = is_new or host.handlers.get(task.address, True)  # without a notification, it was left pending
         return _Origin(_digest([digest, host.occurrences[digest]]), is_new)
 
-    def _origins(self, host: _Host, names: Collection[str]) -> list[_Origin]:
+    def _origins(self, host: _HostHistory, names: Collection[str]) -> list[_Origin]:
         tables = host.variables, self._shared
         return [table[name] for name in sorted(names) for table in tables if name in table]
 
     def _marked(self, host: str, step: Step, origin: _Origin, guard: Guard) -> Step:
+        """Return `step` with its signature, and marked as standing if it is."""
         if step.verdict is Verdict.FAILURE:  # its `failed_when` holds, for example
             return step
         step = replace(step, signature=origin.digest)
@@ -130,7 +132,7 @@ class StandingSteps:
         return replace(step, standing=is_standing)
 
     def _is_routine(self, host: str, step: Step, guard: Guard) -> bool:
-        """Whether nothing says that `step` runs only because its host has not converged."""
+        """Whether `step` would run on a converged host too, as far as the plan can tell."""
         if not guard.reads_state or step.is_expected_idle:
             return True
         if guard.follows_change:
@@ -158,7 +160,7 @@ def _digest(parts: Sequence[object]) -> str:
 
 
 def without_standing(plan: Plan, machines: Collection[str]) -> Plan:
-    """Return `plan` without standing steps on or for `machines`, for which the last apply is no guide."""
+    """Return `plan` without standing steps on or for `machines`, whose last apply cannot be compared."""
     if not machines:
         return plan
     hosts = dict(plan.hosts)

@@ -1,7 +1,7 @@
 """For `--skip-unchanged`, choose the hosts on which an apply would only repeat the last one, and skip them in the plan.
 
-Every host has been planned in full, so the choice rests on what the hosts have reported. A skipped host keeps only the
-steps that other hosts need (see `host_dependencies`).
+Every host has been planned in full, so the choice is based on what the hosts have reported. A skipped host keeps only
+the steps that other hosts need (see `host_dependencies`).
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from pyplay.run.stack_names import playbook_name
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import reports_of
 from pyplay.state.plan.model.steps import Skipped, Verdict
-from pyplay.state.predict.controller.host_dependencies import Need
+from pyplay.state.predict.controller.host_dependencies import Dependency
 from pyplay.state.recording.controller.revisions import runs_by_stack
 from pyplay.state.recording.controller.sources import sources_digest
 from pyplay.state.recording.worker.known_claims import KnownClaims
@@ -45,6 +45,7 @@ def without_unchanged(
         return plan
     planned = {name for name, _ in planned_hosts(plan)}
     idle = planned.difference(basis.void, plan.unreached, _hosts_with_work(plan))
+    # Why each idle host must run all the same. Each check looks only at the hosts that have no reason yet.
     reasons = dict.fromkeys(idle - _applied_hosts(project, ledger, basis.stack), "the last run was no successful apply")
     reasons |= _undecided_tasks(plan, idle - reasons.keys())
     reasons |= _unrecorded_tasks(ledger, plan, basis, sorted(idle - reasons.keys()))
@@ -60,11 +61,12 @@ def without_unchanged(
 
 def _applied_hosts(project: Project, ledger: Ledger, stack: str) -> set[str]:
     """Return the hosts whose last apply has succeeded, and is the last run of the stack there."""
-    completed: dict[str, str] = {}  # by host, the name of that apply
+    completed: dict[str, str] = {}  # by host, the name of that apply, or "". Names sort by time.
     for run in runs_by_stack(ledger).get(stack, ()):
-        # A rollback holds some tasks back, and an apply of a playset does not record its outcome.
+        # A rollback skips some tasks, and an apply of a playset does not record its outcome.
         is_evidence = run.operation == "apply" and run.ended and (run.succeeded or run.incomplete)
-        completed |= dict.fromkeys(run.seen, run.name if is_evidence and not run.rolls_back_to else "")
+        name = run.name if is_evidence and not run.rolls_back_to else ""
+        completed |= dict.fromkeys(run.seen, name)
         for hosts in (run.incomplete, *run.unfinished.values()):
             completed |= dict.fromkeys(hosts, "")
     reverting = (run.name for run in read_runs(ledger) if run.stack == stack and run.operation in ("undo", "destroy"))
@@ -115,8 +117,10 @@ def _unrecorded_tasks(ledger: Ledger, plan: Plan, basis: Basis, hosts: list[str]
             if step.verdict is Verdict.NONE and not step.standing:
                 for report in reports_of(basis.stack, host, step, ledger.codec, sources=sources, with_blobs=False):
                     by_claim[report.key, report.claim.claimant].append(report)
-        if reports := next((each for each in by_claim.values() if not any(map(claims.has_claim, each))), None):
-            reasons[host] = f"the task '{reports[0].claim.name}' or its resource differs from the last apply"
+        for reports in by_claim.values():
+            if not any(map(claims.has_claim, reports)):
+                reasons[host] = f"the task '{reports[0].claim.name}' or its resource differs from the last apply"
+                break
     return reasons
 
 
@@ -125,18 +129,19 @@ def _needed_hosts(running: set[str], unchanged: Collection[str], dependencies: H
     needs = list(dependencies.needs)
     for host in sorted(unchanged):
         shares = (share for share in dependencies.hosts[host].shared.values() if not share.is_separable)
-        needs += (Need(share.of, host, f"it runs '{share.label}' for other hosts") for share in shares)
+        needs += (Dependency(share.dependents, host, f"it runs '{share.label}' for other hosts") for share in shares)
     reasons: dict[str, str] = {}
     added = running
-    while added:
-        due = [need for need in needs if need.host in unchanged and not added.isdisjoint(need.of)]
+    while added:  # a host that must run may need further ones
+        due = [need for need in needs if need.host in unchanged and not added.isdisjoint(need.dependents)]
         added = {need.host for need in due} - reasons.keys()
-        reasons = {need.host: need.reason for need in reversed(due)} | reasons
+        reasons = {need.host: need.reason for need in reversed(due)} | reasons  # the first reason stays
     return reasons
 
 
 def _skipped(host: HostPlan, tasks: HostTasks, running: set[str]) -> HostPlan:
-    shared = frozenset(address for address, share in tasks.shared.items() if not running.isdisjoint(share.of))
+    """Return the plan of the skipped `host`, with only the steps that it runs for the `running` hosts."""
+    shared = frozenset(address for address, share in tasks.shared.items() if not running.isdisjoint(share.dependents))
     unread = () if ALL_NAMES in tasks.read_by_others else tasks.ever_lost - tasks.read_by_others
     skipped = Skipped(
         steps=host.steps, shared=shared, replayed=frozenset(tasks.replayed), lost=frozenset(map(str.__str__, unread))

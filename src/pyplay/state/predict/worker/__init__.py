@@ -1,1 +1,1 @@
-"""Make a step of each task. Start at `plan_mode`; `predict.controller` has an example."""
+"""Make a step of each task. Start at `plan_mode`; the package `predict` has an example."""

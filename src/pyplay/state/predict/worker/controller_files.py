@@ -1,6 +1,6 @@
 """Tell whether an earlier task may write the files that a later one reads on the controller.
 
-Say that a `copy` sends `files/app.conf` to its host. There are two ways in which an earlier task may write that file:
+For example, a `copy` sends `files/app.conf` to its host. An earlier task may write that file in two ways:
 
 - The plan lists the change, as for a `template` on localhost with that `dest`. The file's present content is then known
   to be wrong, and is never shown.
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 LISTED_WRITES = "listed writes on the controller"
-"""The name of a forecast that belongs to no machine. It has the controller's paths that the plan lists as changing.
+"""The name of the forecast that holds the controller's paths which the plan lists as changing.
 
 It has the mark UNSEEN after a task that acts on the controller only after a failure.
 """
@@ -58,7 +58,7 @@ class ControllerFiles:
         return self._listed.paths
 
     def add_write(self, writer: str, paths: Collection[str]) -> None:
-        """Tell later tasks that `writer`, which is no task, creates or changes `paths`."""
+        """Tell later tasks that `writer`, such as the lookup `password`, creates or changes `paths`."""
         for name in (CONTROLLER, LISTED_WRITES):
             self._forecasts.add(name, Effect(task=writer, paths=tuple(paths)))
 

@@ -47,7 +47,7 @@ class ForecastLog:
 
     def __init__(self, path: str, outside_calls: OutsideCalls | None = None) -> None:
         self.outside_calls = outside_calls or OutsideCalls()  # their results are not written to the file
-        self._file = inputs.view().create_on_controller(_JournalFile, path)
+        self._file = inputs.view().create_on_controller(_LogFile, path)
         self._lock = ForkSafeLock()  # lookups read forecasts from other threads
         self._unread: defaultdict[bytes, list[bytes]] = defaultdict(list)  # by key: the values that are still pickled
         self._forecasts: defaultdict[bytes, Forecast] = defaultdict(Forecast)
@@ -106,7 +106,8 @@ class ForecastLog:
     def refresh(self) -> None:
         """Read the records that any worker has added since the last call."""
         with self._lock:
-            self._read()
+            for record in self._file.new_records():
+                self._note(record)
 
     def forecast(self, machine: str) -> Forecast:
         """Return the forecast of `machine` as of the last `refresh` or `add`."""
@@ -127,12 +128,8 @@ class ForecastLog:
         """Return the unread records under `key`, unpickled, and forget them. The caller holds the lock."""
         return [pickle.loads(record) for record in self._unread.pop(key, ())]  # noqa: S301  # written by our own workers
 
-    def _read(self) -> None:
-        for record in self._file.new_records():
-            self._note(record)
-
     def _note(self, record: bytes) -> None:
-        """Keep `record` under its key, still pickled, until `_take` asks for it."""
+        """Keep `record` under its key, still pickled, until `_take` needs it."""
         key, _, pickled = record.partition(b"\n")
         self._unread[key].append(pickled)
         if key != _LOCATIONS:
@@ -143,7 +140,7 @@ def _record(key: bytes, value: object) -> bytes:
     return key + b"\n" + pickle.dumps(value)
 
 
-class _JournalFile:
+class _LogFile:
     """The log's file, which is on the controller even if the worker is not."""
 
     UNAWAITED = ("append",)  # a cluster's worker does not wait for the controller's reply to these methods
@@ -151,7 +148,7 @@ class _JournalFile:
     def __init__(self, path: str) -> None:
         self._fd = os.open(path, os.O_RDWR | os.O_APPEND)
         self._position = 0
-        self._known: set[int] = set()  # the ends of the records that `new_records` leaves out
+        self._known: set[int] = set()  # the ends of the records that `new_records` omits
 
     def close(self) -> None:
         os.close(self._fd)

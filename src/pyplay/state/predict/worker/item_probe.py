@@ -1,22 +1,20 @@
 """Probe one task or loop item: run its action in check mode, and collect the resources that it reports.
 
-The host does not show the effects of the plan's earlier tasks yet, so each call takes along what the forecast says
-about its paths. Say that one task will link `/srv/current` to `/srv/v2`, and the next writes `/srv/current/app.conf`.
-The host is told of the link, and so reports the file that the apply will really write.
+The host does not show the effects of the plan's earlier tasks yet, so each call includes what the forecast says
+about its paths. For example, one task will link `/srv/current` to `/srv/v2`, and the next writes
+`/srv/current/app.conf`. The host is told of the link, and so reports the file that the apply will really write.
 
 A query of the forecast returns the name of the responsible task, or "". Variables called `cause` hold such a name.
 `forecast.first` is the first task that may change anything, and the mark `OPAQUE` means that one may have changed
 everything, as a command may. Where no prediction is possible, `Unknown.refuse()` raises an error that leaves the item
 undecided until the apply. The methods called `defer_…` do that.
 
-Two kinds of item need more than module calls: `synchronize`, which gets a dry run of rsync (`probe_transfer`), and a
-task on a network device (`_run_on_device`). `TemporaryPaths` tracks the links that tasks leave in temporary
-directories.
+Two kinds of item need more than module calls: `synchronize`, which gets a dry run of rsync (`transfer_probe`), and a
+task on a network device (`_run_on_device`).
 """
 
 from __future__ import annotations
 
-import posixpath
 from contextlib import AbstractContextManager, suppress
 from typing import TYPE_CHECKING, Any, cast
 
@@ -29,9 +27,8 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.unknowns.environment import FileText
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
-from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.calls.examine import Finding, Terms, examine
-from pyplay.state.calls.transfers import dry_run, is_transfer
+from pyplay.state.calls.transfers import is_transfer
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.forecast import (
     ABSENT,
@@ -46,12 +43,13 @@ from pyplay.state.plan.model.forecast import (
 )
 from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.state.plan.model.steps import CONTROLLER, may_keep_content
-from pyplay.state.plan.model.traits import TEMPORARY_PATH, is_temporary_path
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 from pyplay.state.predict.worker.probes import content_diffs
 from pyplay.state.predict.worker.removed_lines import RemovedLines
-from pyplay.state.predict.worker.simulation import InTurn, in_turn
+from pyplay.state.predict.worker.simulation import ExpectedWork, simulate
+from pyplay.state.predict.worker.temporary_paths import TemporaryPaths
+from pyplay.state.predict.worker.transfer_probe import probe_transfer
 from pyplay.state.recording.worker.item_recorder import ItemRecorder, uses_result
 from pyplay.tasks.actions import fetch
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
@@ -67,8 +65,8 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable, Mapping
 
     from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
+    from pyplay.ledger.resources.model import Resource
     from pyplay.plugins.network.device import Device
     from pyplay.state.plan.model.steps import Transfer
     from pyplay.state.predict.worker.forecast_log import ForecastLog
@@ -82,8 +80,8 @@ _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 class ItemProbe:
     """Queries the host for the item of `recorder`, without changing it. `PlannedItem` interprets the answer.
 
-    Look-ahead may send the probe before earlier items are planned. The function `turn` takes a loop position, and waits
-    until the items before that position have recorded their effects.
+    Look-ahead may send the probe before earlier items are planned. `wait_for_earlier_items` takes a loop position, and
+    waits until the items before that position have recorded their effects.
 
     `forecasts` has the forecasts of all machines. `routes` holds, by host, the last connection and become options that
     worked.
@@ -104,13 +102,13 @@ class ItemProbe:
         self,
         recorder: ItemRecorder,
         forecasts: ForecastLog,
-        turn: Callable[[int], Awaitable[None]],
+        wait_for_earlier_items: Callable[[int], Awaitable[None]],
         routes: dict[str, object],
     ) -> None:
         self.recorder = recorder
         self.forecasts = forecasts
         self._item = recorder.item
-        self._wait_for_turn = turn
+        self._wait_for_earlier_items = wait_for_earlier_items
         self._routes = routes
         self.is_read_only_run = False
         self.writes_to_device = False
@@ -120,15 +118,16 @@ class ItemProbe:
         self.readable_files: dict[str, bool] = {}
         self.unknown_content: Unknown | None = None
         self.transfer: Transfer | None = None
-        self.expected_work = InTurn()
+        self.expected_work = ExpectedWork()
         # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
         self._own_forecast = Forecast()
 
     @property
     def partial_text(self) -> str:
         """The text of a template whose output is partly known, unless an earlier task may rewrite the template."""
-        is_known_in_part = isinstance(self.unknown_content, FileText) and self.unknown_source() is None
-        return cast("FileText", self.unknown_content).text if is_known_in_part else ""
+        if isinstance(self.unknown_content, FileText) and self.unknown_source() is None:
+            return self.unknown_content.text
+        return ""
 
     @property
     def forecast(self) -> Forecast:
@@ -146,12 +145,12 @@ class ItemProbe:
                 self.forecasts.locate(machine, _location(target_templar))
         return machine
 
-    def in_turn(self, resources: Iterable[Resource]) -> InTurn:
+    def simulate(self, resources: Iterable[Resource]) -> ExpectedWork:
         """Return what becomes of the probed `resources` after the changes that are expected of earlier items."""
-        return in_turn(resources, self.forecast.expected_changes, Author(self._item.task.address, self._item.host))
+        return simulate(resources, self.forecast.expected_changes, Author(self._item.task.address, self._item.host))
 
     def may_find_upgrades(self, args: ModuleOptions, resources: Iterable[Resource]) -> bool:
-        """Whether the item takes the latest packages from lists that it or an earlier task renews first."""
+        """Whether the item upgrades packages from lists that it or an earlier task refreshes first."""
         if not traits.upgrades_packages(self._item.task, args):
             return False
         forecast = self.forecast
@@ -168,12 +167,12 @@ class ItemProbe:
             effect = Effect(task=task.label, expected=expected, author=Author(task.address, host))
             self.forecasts.add(self.machine(), effect)
 
-    def action_options(self, templar: Templar, asked: ActionOptions) -> ActionOptions:
+    def action_options(self, templar: Templar, requested: ActionOptions) -> ActionOptions:
         """Force check mode, except for a read-only task that no change precedes."""
         task = self._item.task
         self._add_reverts()
         # `always_checks`: the real run uses check mode, too. `background` is set for a task with `async`.
-        always_checks, _, background = self.recorder.note_options(templar, asked)
+        always_checks, _, background = self.recorder.note_options(templar, requested)
         may_run = is_marked_read_only(task, templar, self._item.context.settings) or self._is_needed_read()
         really_runs = may_run and background is None and not self.forecast.has_work
         self.is_read_only_run = always_checks or really_runs
@@ -184,7 +183,9 @@ class ItemProbe:
     def _add_reverts(self) -> None:
         """In a rollback, add to the forecast what is reverted before this item."""
         view = self.recorder.ledger_view
-        if view and view.holding and (reverts := tuple(view.holding.reverts_before(self._item, self.machine))):
+        if view is None or view.holding is None:
+            return
+        if reverts := tuple(view.holding.reverts_before(self._item, self.machine)):
             marks = (OPAQUE,) if any(each.opaque for each in reverts) else ()
             self.forecasts.add(self.machine(), Effect(task=_REVERTS, resources=reverts, expected=reverts, marks=marks))
 
@@ -251,7 +252,7 @@ class ItemProbe:
         if self.recorder.ledger_view is None:  # the apply needs the route to compare the host with the plan
             self.recorder.claimant.take_route(*route)
 
-        await self._wait_for_turn(self.recorder.position)
+        await self._wait_for_earlier_items(self.recorder.position)
         for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
             sent = predicted
             predicted = sent | self._predicted_paths(args, finding.resources)
@@ -339,8 +340,8 @@ class ItemProbe:
     def _defer_if_commands_unknown(self, device: Device, call: ActionCall, answer: Result) -> None:
         """Leave the item undecided if the plan cannot show what the real run would send to the device.
 
-        A plan sends `show running-config`, but does not send a request that may change the device. The plugin then goes
-        on without the device's real answer, and `device.has_held_back` is set.
+        A plan sends `show running-config`, but does not send a request that may change the device. The plugin then
+        continues without the device's real answer, and `device.has_held_back` is set.
         """
         is_read = not self.writes_to_device and (self.is_read_only_run or traits.is_read(call.task))
         # A step can show such requests only as the diff of a single module call.
@@ -352,7 +353,7 @@ class ItemProbe:
             Unknown("the requests that the action plugin sends outside check mode").refuse()
 
     def _defer_if_lines_removed(self, answer: Result) -> None:
-        """Leave a device's item undecided if it may add back what an earlier one removes. Note what it removes."""
+        """Leave a device's item undecided if it may add again what an earlier one removes. Note what it removes."""
         diffs = content_diffs(answer.get("diff"))
         if not diffs or REQUESTS not in diffs[-1]:  # its module only reads
             return
@@ -442,6 +443,7 @@ class ItemProbe:
         files = self.files
         expected = self.forecast.expected
         paths = (path for resource in resources for path in resource.writes)
+        # If the writer is the task whose change is expected, the new content is known.
         return any(files.listed_writer_of([path]) not in ("", expected.writes(path)) for path in paths)
 
     def unknown_source(self) -> Unknown | None:
@@ -473,7 +475,7 @@ async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unkn
             if not writes_text:
                 raise
             content = use.unknown  # the arguments are known, but the template file uses an unknown variable
-    # Leave out the options that are not set, and `mode: preserve`, which needs a source file.
+    # Omit the options that are not set, and `mode: preserve`, which needs a source file.
     args = {name: call.args[name] for name in _FILE_OPTIONS if call.args.get(name, "preserve") != "preserve"}
     # The text has placeholders, as in "port=(known after apply)". The final newline keeps "No newline at end of file"
     # out of its diff.
@@ -494,90 +496,6 @@ def _location(templar: Templar) -> str:
         variable(templar, "ansible_ssh_extra_args") or "",
     )
     return "\n".join(map(str, parts))
-
-
-async def probe_transfer(call: ActionCall, recorder: ItemRecorder, forecasts: ForecastLog) -> tuple[Result, Transfer]:
-    """Return the answer of `call` in check mode, and its transfer. Raises ActionFailed."""
-    connection, become = await call.remote.route()
-    recorder.claimant.take_route(connection, become)
-    dest = call.args.get("dest")
-    pulls = call.args.get("mode") == "pull"
-    ends = [recorder.machine(), call.host]  # the machines that the transfer may read or write
-    if pulls:
-        ends.append(CONTROLLER)
-    if isinstance(dest, str) and not (pulls or call.delegate or connection.kind == "local"):
-        # No module runs on the host that could be told of the links which earlier tasks will set.
-        real = forecasts.forecast(ends[0]).through_links(dest + "/").removesuffix("/")
-        call = replace(call, args={**call.args, "dest": real})
-    answer, transfer = await dry_run(call.task.resolved_action, call)
-    is_untouched = not any(each.first or each.task_with_mark(UNSEEN) for each in map(forecasts.forecast, ends))
-    is_source_final = is_untouched
-    if transfer.source:
-        inputs.note_path(transfer.source, is_listed=True)
-        files = ControllerFiles(forecasts)
-        is_source_final = files.writer_of([inputs.abspath(transfer.source) + "/"]) is None
-        if files.has_changes and not (is_source_final or answer.get("failed")):
-            answer["changed"] = True  # rsync goes by times, so it sends even what is built with the same content
-    if transfer.changes:  # with `link_dest`, the module may report none
-        answer["changed"] = True
-    if transfer.deleted and recorder.resources and call.diff:  # for a tree, a plan would not show rsync's own list
-        answer["diff"] = {"before": "".join(f"{name}\n" for name in transfer.deleted), "after": ""}
-    return answer, replace(transfer, is_source_final=is_source_final, is_dest_final=is_untouched)
-
-
-class TemporaryPaths:
-    """The temporary directories of `machine`. Each has a forecast of its own in `forecasts`.
-
-    A write to `{{ tmp.path }}/key` counts as no change. But a task that the plan lists may have left a link there, as
-    `unarchive` or a command may. Later writes below the paths which that task names are therefore listed, too.
-    """
-
-    def __init__(self, forecasts: ForecastLog, machine: str) -> None:
-        self._forecasts = forecasts
-        self._machine = machine
-
-    def add_work(self, task: Task, args: ModuleOptions) -> None:
-        """Note where `task`, which counts as a change, may leave links."""
-        # The options that name the only paths which the action creates. None means that it may create any path.
-        path_options = traits_of(task.resolved_action).makes
-        for option, value in args.items():
-            if (
-                isinstance(value, Unknown)
-                and TEMPORARY_PATH in value.text
-                and (path_options is None or option in path_options)
-            ):
-                path = posixpath.normpath(value.text) if is_temporary_path(value) else TEMPORARY_PATH
-                effect = Effect(task=task.label, paths=(path + "/",), resources=_link_at(path, task, args))
-                self._forecasts.add(self._name_of(value), effect)
-
-    def may_lead_out(self, args: ModuleOptions) -> bool:
-        """Whether a path among `args` may go through a link in a temporary directory."""
-        below = (value for value in args.values() if is_temporary_path(value) and value.text != TEMPORARY_PATH)
-        return any(self._forecast_of(value).writes(posixpath.normpath(value.text)) for value in below)
-
-    def resolved(self, args: ModuleOptions) -> ModuleOptions:
-        """Return `args` with the real path for each one that goes through a known link."""
-        return {option: self._resolved(value) for option, value in args.items()}
-
-    def _resolved(self, value: Any) -> Any:
-        path = self._forecast_of(value).through_links(value.text) if is_temporary_path(value) else ""
-        return path if path.startswith("/") else value
-
-    def _forecast_of(self, path: Unknown) -> Forecast:
-        return self._forecasts.forecast(self._name_of(path))
-
-    def _name_of(self, path: Unknown) -> str:
-        return f"{path.reason} on {self._machine}"  # the reason names the `tempfile` task
-
-
-def _link_at(path: str, task: Task, args: ModuleOptions) -> tuple[Resource, ...]:
-    """Return the link that `task` makes at `path`, if both its ends are known."""
-    state = args.get("state")
-    target = args.get("src")
-    makes_link = traits_of(task.resolved_action).name == "file" and isinstance(state, str) and state == "link"
-    if not (makes_link and isinstance(target, str) and path != TEMPORARY_PATH):
-        return ()
-    return (Resource(id=ResourceId("path", path), change=Change.CREATE, after={"target": str.__str__(target)}),)
 
 
 async def _has_fact_scripts(call: ActionCall) -> bool:

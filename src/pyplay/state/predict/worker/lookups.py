@@ -1,13 +1,13 @@
-"""Lookups, filters and tests during planning.
+"""Evaluate lookups, filters and tests during planning, or leave their results unknown until the apply.
 
 A result is unknown until the plan is applied in three cases: one of a lookup's terms is unknown, an earlier task may
 write a file that the function reads, or a lookup fails for what an earlier task may provide. A plugin may read any
 file. For results that the plan relies on, and that the apply checks, see `plan.snapshot.observations`.
 
-Say that a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has not
-fetched it, so the lookup fails or returns the old key. That outcome is not stored in the snapshot, so the apply reads
-again. Only a preview may use the outcome. In any other evaluation, `Unknown.refuse` raises an error that marks the
-value as unknown.
+For example, a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has
+not fetched it, so the lookup fails or returns the old key. That outcome is not stored in the snapshot, so the apply
+reads again. Only a preview may use the outcome. In any other evaluation, `Unknown.refuse` raises an error that marks
+the value as unknown.
 
 A function's `call.effects` says what it `reads`, and whether it `acts`, that is, may wait or have side effects. For a
 plugin that may read anything, an audit hook notes the files that it opens (`_noting_likely_reads`).
@@ -49,7 +49,7 @@ if TYPE_CHECKING:
 _PROGRAM_EVENTS = frozenset({"os.fork", "os.posix_spawn", "os.system", "subprocess.Popen"})
 _LISTING_EVENTS = frozenset({"os.listdir", "os.scandir"})
 _EVENTS = _PROGRAM_EVENTS | _LISTING_EVENTS | {"open", "sqlite3.connect"}
-_NAMES: ContextVar[set[str] | None] = ContextVar("opened_files", default=None)
+_OPENED_FILES: ContextVar[set[str] | None] = ContextVar("opened_files", default=None)
 
 
 class _Provisional(Exception):  # noqa: N818  # no error
@@ -97,15 +97,17 @@ def planned_result(call: Call, compute: Callable[[], Any], forecasts: ForecastLo
 
 
 def _result_after(files: ControllerFiles, call: Call, compute: Callable[[], Any], *, has_preview: bool) -> Any:
+    """Return the result of `call` after the earlier tasks' writes to `files`. Raises UnknownUseError if unknown."""
     may_read_written = call.effects.may_read_files and files.any_writer() is not None
-    if not (may_read_written or _writes_files(call) or (files.earlier_work and asks_outside(call))):
+    may_ask_changed_server = files.earlier_work and asks_outside(call)
+    if not (may_read_written or may_ask_changed_server or _writes_files(call)):
         return read_plainly(call, compute)
     is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
     # A preview makes no call that may have side effects, so it needs the outcome of the item's own evaluation.
     earlier = _outcomes_in_task(call)
     if not (earlier and is_preview()):
         try:
-            return _read_anew(call, partial(_compute_if_final, call, compute, files, is_for_plugin=is_for_plugin))
+            return _read_fresh(call, partial(_compute_if_final, call, compute, files, is_for_plugin=is_for_plugin))
         except _Provisional as raised:
             earlier.append(raised)
     outcome = earlier[-1]
@@ -123,7 +125,7 @@ def _writes_files(call: Call) -> bool:
     return call.effects.acts and call.effects.reads is Reads.FILES
 
 
-def _read_anew(call: Call, compute: Callable[[], Any]) -> Any:
+def _read_fresh(call: Call, compute: Callable[[], Any]) -> Any:
     """Like `read_plainly`, but do not rely on what a handler has recorded at an earlier flush."""
     fresh: list[Any] = []
 
@@ -197,7 +199,7 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
 
 
 def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_for_plugin: bool) -> Writer | None:
-    """Have the apply repeat `call`, which creates those of `paths` that are missing. Return another writer of them."""
+    """Make the apply repeat `call`, which creates those of `paths` that are missing. Return another writer of them."""
     name = f"the {short_name(call.name)} lookup"
     writer = files.writer_of(paths)
     read_again(call)
@@ -210,7 +212,7 @@ def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_f
 
 
 def _may_connect_with(call: Call, outcome: _Provisional, files: ControllerFiles) -> bool:
-    """Whether the call is for a variable such as `ansible_host`, and the plan goes on with its present value.
+    """Whether the call is for a variable such as `ansible_host`, and the plan continues with its present value.
 
     Without that value, no task of the host could be planned. So it counts as unknown only if a real change on the
     controller precedes it, and the function has declared what it reads.
@@ -234,18 +236,18 @@ def _noting_likely_reads(paths: set[str], call: Call) -> Generator[None]:
     names = {each.rstrip("/") for each in arguments if isinstance(each, str) and _is_path(each.rstrip("/"))}
     if call.kind == "lookup" and inputs.view().is_remote:  # it runs on another machine
         names.add("/")
-    token = _NAMES.set(names)
+    token = _OPENED_FILES.set(names)
     try:
         yield
     finally:
-        _NAMES.reset(token)
+        _OPENED_FILES.reset(token)
         with inputs.watching_paths(paths.add):
             for name in names:
                 inputs.note_path(name, is_listed=name.endswith("/"))
 
 
 def _is_path(text: str) -> bool:
-    """Whether `text` names a file, or a place for one in a directory that it names too."""
+    """Whether `text` names a file, or a new file in an existing directory."""
     return os.path.lexists(text) or os.path.isdir(os.path.dirname(text))  # noqa: PTH112, PTH120  # these never raise
 
 
@@ -255,7 +257,7 @@ def _install_hook() -> None:
 
 
 def _note_event(event: str, args: tuple[Any, ...]) -> None:
-    if event not in _EVENTS or (names := _NAMES.get()) is None:
+    if event not in _EVENTS or (names := _OPENED_FILES.get()) is None:
         return
     frame = inspect.currentframe()
     if frame and frame.f_back and frame.f_back.f_code.co_filename.startswith("<frozen importlib"):

@@ -21,7 +21,7 @@ def plan_mode(
     """Return the mode that makes a plan. With a ledger, it also logs what tasks read, which a prune needs.
 
     `forecasts` is the path of the file through which workers share the predicted effects of their tasks. `only_shown`
-    means that the plan will be neither saved nor applied, so the data that only an apply needs is left out.
+    means that the plan will be neither saved nor applied, so the data that only an apply needs is omitted.
     `earlier_results` are for the plan of a revision: see `outside_calls`.
     """
     from pyplay.state.predict.worker.plan_mode import PlanMode  # noqa: PLC0415  # only the workers need it

@@ -49,7 +49,7 @@ class OutsideCalls:
             return compute()
         key = digest_of(call.question)
         if self.earlier is None:
-            return self._kept(key, compute())
+            return self._remembered(key, compute())
         if key in self.earlier:
             return decode(self.earlier[key])
         may_run = call.effects is UNDECLARED and not is_secret_store(call.name)
@@ -61,10 +61,10 @@ class OutsideCalls:
             return await run(call)
         key = digest_of(("action", call.task.resolved_action, call.delegate or call.host, call.args))
         if self.earlier is None:
-            return self._kept(key, await run(call))
+            return self._remembered(key, await run(call))
         return decode(self.earlier[key]) if key in self.earlier else Unknown(_NOT_REPEATED).refuse()
 
-    def _kept(self, key: str, result: Any) -> Any:
+    def _remembered(self, key: str, result: Any) -> Any:
         if key:
             with suppress(TypeError):  # a plugin's own objects cannot be stored
                 self.results[key] = encode(result)

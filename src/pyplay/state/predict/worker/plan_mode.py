@@ -12,7 +12,7 @@ from pyplay.state.predict.worker.forecast_log import ForecastLog
 from pyplay.state.predict.worker.lookups import planned_result
 from pyplay.state.predict.worker.outside_calls import OutsideCalls
 from pyplay.state.predict.worker.planned_task import PlannedTask, TaskSetup
-from pyplay.state.predict.worker.variable_reads import WatchedTask
+from pyplay.state.predict.worker.watched_task import WatchedTask
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.contract.uncertainty import PlanRound
 from pyplay.tasks.lookahead.early_answers import EarlyAnswers

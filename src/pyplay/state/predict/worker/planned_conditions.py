@@ -1,7 +1,7 @@
 """The conditions of a task or loop item during planning, where a condition may be unknown until the apply.
 
 A plan does not run commands, so it cannot evaluate `when: migration.rc == 0`. Skipping the task would hide a change
-from the reader. So the item goes on as if the condition held, with an `Uncertainty` that makes its step undecided.
+from the reader. So the item continues as if the condition held, with an `Uncertainty` that makes its step undecided.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class PlannedConditions(Conditions):
-    """Lets the task or item go on past an unknown condition, and remembers that it did.
+    """Lets the task or item continue past an unknown condition, and remembers that it did.
 
     Attributes:
         uncertainty: The reason why the real run may not get here, if there is one.

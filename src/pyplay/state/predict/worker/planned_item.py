@@ -1,4 +1,4 @@
-"""Plan one task or loop item: decide whether it can be probed, and lead it to its `Step` of the plan.
+"""Plan one task or loop item: decide whether it can be probed, and make its `Step` of the plan.
 
 A `copy` is probed, and `probed_step` makes the step from the answer. With `when: result.rc == 0` after a command, it
 depends on an `Unknown`, and is left undecided instead (`undecided_step`). `Unknown.refuse()` does that from anywhere:
@@ -42,7 +42,7 @@ from pyplay.state.predict.worker.planned_lifecycle import PlannedLifecycle
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.state.predict.worker.present_values import with_present_values
 from pyplay.state.predict.worker.probed_step import conclude_probe
-from pyplay.state.predict.worker.probes import Judgement, judge
+from pyplay.state.predict.worker.probes import Classification, classify
 from pyplay.state.predict.worker.shown_arguments import with_shown_arguments
 from pyplay.state.predict.worker.signatures import signature_of
 from pyplay.state.predict.worker.undecided_probes import with_probes, with_readable_files, with_revoked_access
@@ -179,7 +179,8 @@ class PlannedItem:
             add_command(self._probe.forecasts, self._item.task.label, self._item.arguments or self._item.task.args)
         if draft.step is not None:
             draft.step = await with_revoked_access(draft.step, self._probe)
-            draft.step = await with_readable_files(with_shown_arguments(draft.step, self._item), self._probe)
+            draft.step = with_shown_arguments(draft.step, self._item)
+            draft.step = await with_readable_files(draft.step, self._probe)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
             self.signature = await signature_of(self._recorder, draft.step, self._remote)
 
@@ -204,7 +205,7 @@ class PlannedItem:
         self._draft.mark_guessed(cause)
 
     def _is_irreversible(self, step: Step, args: ModuleOptions) -> bool:
-        """Whether no undo could take back the work of `step`. A handler does not count, since an undo runs it again."""
+        """Whether the work of `step` cannot be undone. A handler does not count, since an undo runs it again."""
         task = self._item.task
         context = self._item.context
         action = traits_of(task.resolved_action)
@@ -216,9 +217,8 @@ class PlannedItem:
             with suppress(AuthorError):
                 remote = cast("TaskRemote", context.remote(self._recorder.probe_request()))
                 if declaration := remote.declaration(task.resolved_action):
-                    changes = [
-                        each for each in step.outlook.preview or step.managed if each.changes and not each.implied
-                    ]
+                    resources = step.outlook.preview or step.managed
+                    changes = [each for each in resources if each.changes and not each.implied]
                     return not declaration.can_undo(args, changes, context.settings.watched_directories)
             return not any(each.id.kind == "path" for each in step.managed)
         return step.verdict is Verdict.ACTION or action.runs_command or traits.restarts(args)
@@ -274,7 +274,7 @@ class PlannedItem:
             absent = Uncertainty(f"a host that is unreachable until '{creator}' has run")
             self._conditions.uncertainty = self._conditions.uncertainty or absent
         if self._conditions.uncertainty is None:
-            return self._unless_retried(await self._probe_once(may_retry=attempts > 1))
+            return self._defer_if_retried(await self._probe_once(may_retry=attempts > 1))
         if traits_of(self._item.task.resolved_action).is_include_vars:
             # Read the file anyway, so that only the variables in it become unknown.
             result = await self._read_variables_file()
@@ -282,7 +282,7 @@ class PlannedItem:
             return self._leave_undecided(self._conditions.uncertainty, result.get("ansible_facts") or ())
         return self._leave_undecided(self._conditions.uncertainty)
 
-    def _unless_retried(self, result: Result) -> Result:
+    def _defer_if_retried(self, result: Result) -> Result:
         """Return `result`. Raises UnknownUseError if it is a failure after which its block begins again."""
         task = self._item.task
         if not self._variables.is_in_retried_block or not result.get("failed") or result.get("unreachable"):
@@ -330,7 +330,7 @@ class PlannedItem:
         self._remote = cast("TaskRemote", call.remote)
         try:
             if await self._probe.needs_no_probe(call):
-                return self._conclude(args, {"skipped": True}, Judgement(Verdict.ACTION))
+                return self._conclude(args, {"skipped": True}, Classification(Verdict.ACTION))
             answer = outcome.add_standard_keys(await self._probe.run_action(call))
         except (ActionFailed, TemplateError, HostUnreachable, BecomeError, RunnerError) as error:
             self._probe.defer_if_fixable(error)
@@ -340,7 +340,7 @@ class PlannedItem:
         forecast = probe.forecast
         is_read = probe.is_read_only_run or (traits.is_read(call.task) and not answer.get("skipped"))
         read_only = is_read and not probe.writes_to_device
-        judgement = judge(
+        classification = classify(
             call.task,
             args,
             answer,
@@ -350,8 +350,8 @@ class PlannedItem:
             unsure=probe.unsure,
             earlier_work=probe.forecasts.earlier_work,
         )
-        answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `judge` needs that
-        answer = self._conclude(args, self._recorder.with_owed_change(answer), judgement)
+        answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `classify` needs that
+        answer = self._conclude(args, self._recorder.with_owed_change(answer), classification)
         # `call.store` has the variables that an action plugin has set. A stored answer would not set them, so drop it,
         # and the apply runs the task again.
         if call.store and self._draft.step is not None:
@@ -374,7 +374,7 @@ class PlannedItem:
         except ActionFailed as error:
             if (unknown := find_causing_unknown(error)) is not None:
                 unknown.refuse()
-            if cause := self._variables.forecast().task_with_mark(OPEN_ENDED):  # an unloaded include, say
+            if cause := self._variables.forecast().task_with_mark(OPEN_ENDED):  # such as an unloaded include
                 Unknown(f"software or files that '{cause}' may install or create").refuse()
             self._probe.defer_if_fixable(error)
             raise
@@ -388,10 +388,12 @@ class PlannedItem:
                 answer["ansible_facts"] = with_present_values(self._item, answer["ansible_facts"])
         return answer
 
-    def _conclude(self, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
-        """Make the step and the result. Lifecycle rules, if there are any, may change the `judgement`."""
+    def _conclude(self, args: ModuleOptions, answer: Result, classification: Classification) -> Result:
+        """Make the step and the result. Lifecycle rules, if there are any, may change the `classification`."""
         conclude = partial(conclude_probe, self._draft, args, answer)
-        return self._lifecycle.conclude(conclude, answer, judgement) if self._lifecycle else conclude(judgement)
+        return (
+            self._lifecycle.conclude(conclude, answer, classification) if self._lifecycle else conclude(classification)
+        )
 
     def _still_waiting(self) -> dict[str, Any]:
         """Return the result of a task whose `until` is not true yet. A plan does not wait or retry."""

@@ -3,12 +3,12 @@
 `lifecycle.item_rules` has what the rules do in every kind of run. A plan adds two things:
 
 - A resource may have to be replaced although its module finds nothing to change: its last change failed, `--replace`
-  names it, or its `replace_triggered_by` fires. The step then asks for a replacement, and later tasks are told what may
-  go with it. The controller chooses the removals afterwards (`remove.replacing`).
+  names it, or its `replace_triggered_by` fires. The step then requests a replacement, and later tasks are told what may
+  be removed with it. The controller chooses the removals afterwards (see the package `removal`).
 - It may be unknown whether the task creates or updates its resource, and so which actions of `action_trigger` run.
 
-A `Judgement` is the verdict on the item's probe (see `probes`). Its `cause` names what may yet make it wrong, usually
-an earlier task.
+A `Classification` is the verdict on the item's probe (see `probes`). Its `cause` names what may yet make it wrong,
+usually an earlier task.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from pyplay.state.lifecycle.triggers import TaskRunFactory
     from pyplay.state.predict.worker.item_probe import ItemProbe
     from pyplay.state.predict.worker.planned_conditions import PlannedConditions
-    from pyplay.state.predict.worker.probes import Judgement
+    from pyplay.state.predict.worker.probes import Classification
     from pyplay.state.recording.worker.ledger_view import LedgerView
     from pyplay.tasks.parts import ItemParts, RunAttempts
 
@@ -71,9 +71,11 @@ class PlannedLifecycle:
 
     def around(self, parts: ItemParts) -> ItemParts:
         """Return `parts` with the rules around them."""
-        return self._rules.around(replace(parts, around_attempts=(self._watch, *parts.around_attempts)), self)
+        return self._rules.around(
+            replace(parts, around_attempts=(self._evaluate_triggers, *parts.around_attempts)), self
+        )
 
-    async def _watch(self, proceed: RunAttempts, attempts: int) -> Result:
+    async def _evaluate_triggers(self, proceed: RunAttempts, attempts: int) -> Result:
         """Evaluate `replace_triggered_by` before the item is probed."""
         item = self._item
         ledger_view = self._recorder.ledger_view
@@ -99,29 +101,31 @@ class PlannedLifecycle:
         note = "reapplied without being removed first, because the plan cannot show what would be removed"
         return replace(self._triggered, notes=(*self._triggered.notes, note))
 
-    def conclude(self, proceed: Callable[[Judgement], Result], answer: Result, judgement: Judgement) -> Result:
+    def conclude(
+        self, proceed: Callable[[Classification], Result], answer: Result, classification: Classification
+    ) -> Result:
         """Make the item's step with `proceed`, as a replacement if it is one, and return the item's result."""
         managed = [resource for resource in self._recorder.resources if resource.change is not Change.READ]
         ledger_view = self._recorder.ledger_view
-        if ledger_view is None or not managed or judgement.verdict not in (Verdict.NONE, Verdict.CHANGE):
-            return proceed(judgement)
+        if ledger_view is None or not managed or classification.verdict not in (Verdict.NONE, Verdict.CHANGE):
+            return proceed(classification)
         scope = managed[0].endpoint or self._probe.machine()
         is_data = self._item.task.resolved_action == DATA  # like `terraform_data`
         if is_data:  # its value is in the ledger, so no earlier step affects it
-            judgement = replace(judgement, cause="")
+            classification = replace(classification, cause="")
 
         replacement = self._forced_replacement(managed, _reasons_to_replace(managed, ledger_view, scope))
         if replacement is not None and replacement.sure:
-            judgement = replace(judgement, verdict=Verdict.CHANGE)
+            classification = replace(classification, verdict=Verdict.CHANGE)
         elif replacement is not None:  # only the apply can tell whether `replace_triggered_by` fires
-            judgement = replace(judgement, cause=judgement.cause or TRIGGERED_BY)
+            classification = replace(classification, cause=classification.cause or TRIGGERED_BY)
         self._recorder.replacement = replacement
         removed_ids = self._superseded(managed, ledger_view, scope)
         if replacement is not None:
             removed_ids.update(replacement.resources)
 
-        result = proceed(judgement)
-        if removed_ids and not self._recorder.rules.get(CREATE_FIRST):  # tell later tasks what goes away
+        result = proceed(classification)
+        if removed_ids and not self._recorder.rules.get(CREATE_FIRST):  # tell later tasks what is removed
             entries = ledger_view.lifecycle.entries(scope).values()
             effect = effect_of_removing(self._item.task.label, removed_ids, entries)
             self._probe.forecasts.add(self._probe.machine(), effect)

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 PREDICTED_RESULT_KEY = "_ansible_foreseen"
 """The result key that holds the `Unknown` which later tasks see instead of the result."""
-_STABLE = (
+_STABLE_FACTS = (
     "architecture", "bios_", "board_", "chassis_", "date_time", "discovered_interpreter", "distribution", "effective_",
     "env", "form_factor", "gather_subset", "machine", "module_setup", "os_family", "pkg_mgr", "processor", "product_",
     "python", "real_", "service_mgr", "system", "user", "virtualization_", "_ansible_",
@@ -49,8 +49,8 @@ _ALTERED_BY_PATH = {
 class ResultShape:
     """Builds the predicted results of `task`.
 
-    `continues_on_failure` means that the host goes on if the task fails, so that `failed` may be true. `detached` means
-    that the task starts an async job without waiting for it.
+    `continues_on_failure` means that the host continues if the task fails, so that `failed` may be true. `detached`
+    means that the task starts an async job without waiting for it.
     """
 
     task: Task
@@ -93,13 +93,13 @@ class ResultShape:
             # For an object in a cloud or a server, the answer may name a value that the real call will return, too.
             certain_path = answer.get(CERTAIN)
             if isinstance(certain_path, str) and any(each.endpoint for each in step.resources):
-                known |= _only(answer, certain_path, Unknown(reason))
+                known |= _members_with_only(answer, certain_path, Unknown(reason))
         if is_tempfile:
             known["path"] = Unknown(reason, defined=not self.continues_on_failure, text=traits.TEMPORARY_PATH)
         # Name the task if `check_mode: false` on it would let the plan know this result.
-        decides = could_run and step.harmless and not (action.waits or is_tempfile) and task.check_mode is None
-        changed = self._reports_change(step, args, answer)
-        return self.unknown(reason, task.label if decides else "", changed=changed, **known)
+        would_be_known_if_run = could_run and step.harmless and not (action.waits or is_tempfile)
+        decided_by = task.label if would_be_known_if_run and task.check_mode is None else ""
+        return self.unknown(reason, decided_by, changed=self._reports_change(step, args, answer), **known)
 
     def _reports_change(self, step: Step, args: ModuleOptions, answer: ResultView) -> bool | None:
         """Return the `changed` of the real result, before `changed_when` is applied, or None if it is unknown."""
@@ -123,14 +123,14 @@ class ResultShape:
         return traits_of(self.task.resolved_action).runs_command
 
 
-def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
+def _members_with_only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
     """Return the `members` of a result in which only the value at `path`, such as `vpc.id`, is known."""
     key, _, rest = path.partition(".")
     if not is_map(answer) or key not in answer:
         return {}
     if not rest:
         return {key: answer[key]}
-    return {key: unknown.derived(defined=True, members=_only(answer[key], rest, unknown))}
+    return {key: unknown.derived(defined=True, members=_members_with_only(answer[key], rest, unknown))}
 
 
 def predicted_facts(
@@ -146,7 +146,7 @@ def predicted_facts(
         cause = altered.get(short)
         if not cause and short == "local" and has_scripts:  # a script in `facts.d` may read anything
             cause = forecast.first
-        if not cause and not short.startswith(_STABLE):
+        if not cause and not short.startswith(_STABLE_FACTS):
             cause = opaque
         if cause:
             present = Present(facts[name], Flaw.OUTDATED if short in expected_to_change else Flaw.NONE)

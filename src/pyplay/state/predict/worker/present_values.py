@@ -3,9 +3,9 @@
 After a command, a plan cannot be sure of any later result, so each is an `Unknown`. All tasks that use one would be
 listed as "may run". To keep the plan short, an `Unknown` also carries its present value.
 
-Say that a `template` after the command finds its file right. Its present result is `changed: false`. So its handler,
-and a task with `when: result is changed`, are expected not to run. This decides only what a reader is shown (see
-`expectation`); the apply does not rely on it.
+For example, a `template` after the command finds nothing to change. Its present result is `changed: false`. So its
+handler, and a task with `when: result is changed`, are expected not to run. This decides only what a reader is shown
+(see `expectation`); the apply does not rely on it.
 
 The `members` of an `Unknown` are the keys that it is known to have, and `derived()` makes another one with the same
 reason. A `Present` says how far its value can be trusted: `Flaw.OUTDATED` if a planned change affects it, and
@@ -115,13 +115,13 @@ def with_present_values(item: ItemRun, facts: Variables) -> Variables:
         assumptions = Assumptions(flaw)
         with suppress(AuthorError, BlockingLookup):
             args = assumptions.call(render_arguments, item.task, item.templar(), item.context.names)
-            facts = _paired(facts, args, flaw)
+            facts = _with_present(facts, args, flaw)
         if Flaw.OUTDATED not in assumptions.refused:
             break
     return facts
 
 
-def _paired(value: Any, present: Any, flaw: Flaw) -> Any:
+def _with_present(value: Any, present: Any, flaw: Flaw) -> Any:
     """Walk `value` and `present` side by side, and give each unknown that lacks a present value its counterpart.
 
     For `{"port": <unknown>}` and `{"port": 80}`, the port stays unknown, but has the present value 80.
@@ -134,9 +134,9 @@ def _paired(value: Any, present: Any, flaw: Flaw) -> Any:
     if unknown_in(value) is None:
         return value
     if is_map(value) and is_map(present):
-        return {key: _paired(each, present.get(key, each), flaw) for key, each in value.items()}
+        return {key: _with_present(each, present.get(key, each), flaw) for key, each in value.items()}
     if is_list(value) and is_list(present) and len(value) == len(present):
-        return [_paired(each, other, flaw) for each, other in zip(value, present, strict=True)]
+        return [_with_present(each, other, flaw) for each, other in zip(value, present, strict=True)]
     return value
 
 

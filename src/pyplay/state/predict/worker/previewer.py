@@ -55,7 +55,7 @@ _OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serol
 _WITHOUT_PREVIEW = ("synchronize", "tempfile", "uri")
 # In `grep app /etc/passwd`, this finds `grep` and `app`.
 _NAME_IN_COMMAND = re.compile(r"(?<![\w/.@+-])\w[\w/.@+-]*")
-_MAX_READ_SECONDS = 30  # a command may wait for something that only the apply will bring about
+_MAX_READ_SECONDS = 30  # a command may wait for something that only the apply will provide
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,11 +103,12 @@ class Previewer:
                     answer = await self._read(templar, args, check_mode=not must_run)
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-            if runs and action.name in ("fetch", "wait_for") and unknown_in(args) is None and self._can_ask():
+            runs_with_known_args = runs and unknown_in(args) is None
+            if runs_with_known_args and action.name in ("fetch", "wait_for") and self._can_ask():
                 return Preview(changes=False if await self._is_done(templar, args) else None)
             if traits.always_runs(task, args) or traits.restarts(args) or traits.is_reloading_handler(task, args):
                 return Preview(changes=True)
-            if runs and action.is_command_or_shell and unknown_in(args) is None and self._can_ask():
+            if runs_with_known_args and action.is_command_or_shell and self._can_ask():
                 return await self._check(templar, args)  # it has `creates` or `removes`
             if self._may_check(templar, args, runs=runs):
                 return await self._check(templar, args)
@@ -196,30 +197,44 @@ class Previewer:
             answer, unknown_content = await run_with_known_content(call)
         if answer.get("failed") or answer.get("skipped"):
             return Preview()
+        # An unknown option was omitted, and may yet cause a change. `backup` and `validate` cannot.
+        is_partial = bool(args.keys() - known_args.keys() - {"backup", "validate"})
+        return self._preview_from(
+            answer, reported, args, diff=diff, has_unknown_content=unknown_content is not None, is_partial=is_partial
+        )
 
+    def _preview_from(
+        self,
+        answer: Result,
+        reported: list[Resource],
+        args: ModuleOptions,
+        *,
+        diff: bool,
+        has_unknown_content: bool,
+        is_partial: bool,
+    ) -> Preview:
+        """Return the preview for a successful `answer` in check mode, whose calls have `reported` their resources."""
+        task = self._task
         resources = tuple(each for each in reported if each.change is not Change.READ)
         # What a host reports counts against its quota of the controller's memory.
         self._item.context.quota_of(self._item.host).keep(cost_of_keeping(resources))
         diffs = self._probe.current_diffs(answer) if diff else ()
         changes = bool(answer.get("changed")) or any(each.changes for each in resources)
-        if action.is_third_party and not (resources or diffs):  # it only says `changed`
+        if traits_of(task.resolved_action).is_third_party and not (resources or diffs):  # it only says `changed`
             module = ResourceId("module", str.__str__(task.resolved_action))
             resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
-        if unknown_content is not None or self._probe.has_changing_source():
+        if has_unknown_content or self._probe.has_changing_source():
             creates = any(each.change is Change.CREATE for each in resources)  # whatever the content will be
             resources = tuple(map(without_known_content, resources))
             return Preview(changes=True if creates else None, resources=resources, diffs=diffs)
-        # An unknown option was left out, and may yet cause a change. `backup` and `validate` cannot.
-        is_partial = bool(args.keys() - known_args.keys() - {"backup", "validate"})
         # The probe of a certain step has told the forecast of its change already.
         if self._step.is_uncertain:
-            expected_work = self._probe.in_turn(resources)
+            expected_work = self._probe.simulate(resources)
             # Earlier items change these resources first, so the item will do something else than was just reported.
             if expected_work.revised:
                 is_known = expected_work.changes or not is_partial
-                return Preview(
-                    changes=expected_work.changes if is_known else None, resources=expected_work.resources, diffs=diffs
-                )
+                expected_changes = expected_work.changes if is_known else None
+                return Preview(changes=expected_changes, resources=expected_work.resources, diffs=diffs)
         # "Nothing to do" may be wrong, so the preview leaves open whether the item changes something.
         if not changes and (is_partial or self._is_outdated(reported) or self._probe.may_find_upgrades(args, reported)):
             return Preview(resources=resources)
@@ -244,9 +259,9 @@ def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> boo
 
 
 def may_appear(answer: Result, forecast: Forecast) -> bool:
-    """Whether a read has found nothing, but an expected change of packages may bring what it looks for.
+    """Whether a read has found nothing, but an expected change of packages may create what it looks for.
 
-    A plan does not know which files and users a package creates, or whether it asks for a reboot.
+    A plan does not know which files and users a package creates, or whether it requires a reboot.
     """
     stat = answer.get("stat")
     is_missing = (is_map(stat) and not stat.get("exists")) or answer.get("matched") == 0  # `stat` or `find`

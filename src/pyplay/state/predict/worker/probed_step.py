@@ -1,11 +1,12 @@
 """Make the step of an item from its probe, and predict its result.
 
-A probe sees the host before any earlier task has run. Say that it finds `/etc/app.conf` right, but that an earlier task
-installs a package, which may replace the file. The step is then not settled, and `cause` is the name of that task. The
-step loses the values that may be out of date, and later tasks get an `Unknown` in place of the probe's answer.
+A probe sees the host before any earlier task has run. For example, it finds nothing to change in `/etc/app.conf`, but
+an earlier task installs a package, which may replace the file. The step is then not settled, and `cause` is the name of
+that task. The step loses the values that may be out of date, and later tasks get an `Unknown` in place of the probe's
+answer.
 
-`probes.judge` has already found the verdict and the cause. An unknown result is returned under `PREDICTED_RESULT_KEY`,
-from where it reaches the task's `register` variable.
+`probes.classify` has already found the verdict and the cause. An unknown result is returned under
+`PREDICTED_RESULT_KEY`, from where it reaches the task's `register` variable.
 
 The functions fill in the item's `draft`. That holds its step, its module calls, and its effects on later tasks.
 """
@@ -28,13 +29,13 @@ from pyplay.state.plan.model.values import to_stored
 from pyplay.state.plan.snapshot.observations import read_clock_again
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY, fact_names_in, predicted_facts
 from pyplay.state.predict.worker.probes import (
-    Judgement,
+    Classification,
     overwriting_task,
     recreated,
     without_known_content,
     without_uncertain_values,
 )
-from pyplay.state.predict.worker.simulation import InTurn
+from pyplay.state.predict.worker.simulation import ExpectedWork
 from pyplay.state.recording.worker.item_recorder import uses_result
 from pyplay.tasks.predictions import LACKS
 
@@ -43,20 +44,20 @@ if TYPE_CHECKING:
     from pyplay.state.predict.worker.item_draft import ItemDraft
 
 
-def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
+def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, classification: Classification) -> Result:
     """Create the item's step from the probe's `answer`, record its effects, and return the item's result."""
-    refuse_ahead()  # an item that was started early gives up here and runs in its turn, so effects stay in order
-    verdict = judgement.verdict
-    cause = judgement.cause
+    refuse_ahead()  # if look-ahead has started the item early, it restarts later, so that effects stay in order
+    verdict = classification.verdict
+    cause = classification.cause
     draft.answer = answer
     draft.cause = cause
     if verdict is Verdict.UNDECIDED:  # `refuse` raises an error, on which the caller leaves the item to the apply
         Unknown(f"the effect of '{cause}'; currently: {answer.get('msg')}").refuse()
     if verdict is Verdict.FAILURE:
-        unknown_source = None if judgement.lacks else draft.probe.unknown_source()
+        unknown_source = None if classification.lacks else draft.probe.unknown_source()
         if unknown_source is not None:  # its `src` may not be built yet
-            Unknown(f"{unknown_source.reason}; currently: " + judgement.problem.partition("\n")[0]).refuse()
-        return _conclude_failure(draft, answer, judgement)
+            Unknown(f"{unknown_source.reason}; currently: " + classification.problem.partition("\n")[0]).refuse()
+        return _conclude_failure(draft, answer, classification)
     if verdict is Verdict.READ:
         return _conclude_read(draft, args, answer, cause)
 
@@ -86,12 +87,12 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     return _result_of(draft, step, verdict, args, answer)
 
 
-def _conclude_failure(draft: ItemDraft, answer: Result, judgement: Judgement) -> Result:
+def _conclude_failure(draft: ItemDraft, answer: Result, classification: Classification) -> Result:
     """Create the step of an item that the real run would fail, too, and return its result."""
-    failure = {**answer, "failed": True, "changed": False, "msg": judgement.problem}
+    failure = {**answer, "failed": True, "changed": False, "msg": classification.problem}
     # If it fails for lack of something, such as a user, the apply checks that this is still missing.
-    lacks = {LACKS: list(judgement.lacks)} if judgement.lacks else {}
-    draft.step = draft.new_step(Verdict.FAILURE, reason=judgement.problem, answer=to_stored(failure | lacks))
+    lacks = {LACKS: list(classification.lacks)} if classification.lacks else {}
+    draft.step = draft.new_step(Verdict.FAILURE, reason=classification.problem, answer=to_stored(failure | lacks))
     return failure
 
 
@@ -110,11 +111,13 @@ def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptio
         draft.mark_variables(NEW_FACTS)
     draft.set_unknown(fact_names_in(answer), unknown.derived())
     warnings = answer.get("warnings") if step.settled else None  # otherwise they may be about a state that will be gone
-    return {PREDICTED_RESULT_KEY: unknown} | ({"warnings": warnings} if warnings else {})
+    if warnings:
+        return {PREDICTED_RESULT_KEY: unknown, "warnings": warnings}
+    return {PREDICTED_RESULT_KEY: unknown}
 
 
 def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
-    """Take from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
+    """Remove from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
     probe = draft.probe
     recorder = draft.recorder
     changes_own_input = probe.unsure  # as `apt` does with `update_cache`
@@ -123,7 +126,7 @@ def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
         probe.unknown_content = unknown_source
     if probe.unknown_content is not None:
         recorder.map_resources(without_known_content)
-    probe.expected_work = probe.in_turn(recorder.resources) if cause else InTurn(tuple(recorder.resources))
+    probe.expected_work = probe.simulate(recorder.resources) if cause else ExpectedWork(tuple(recorder.resources))
     if cause:
         recorder.map_resources(partial(without_uncertain_values, forecast=probe.forecast, unsure=changes_own_input))
     if probe.unknown_content is not None:

@@ -1,10 +1,10 @@
 """Turn the answer of a probe into a prediction.
 
-The probe sees the host as it is now, but the task will run after the plan's earlier tasks. Say that one task installs
-nginx, and the next starts it. The probe of the second fails, because there is no such service yet. The forecast
-holds what the earlier tasks will change, and so tells that failure from one that the real run would have, too.
+The probe sees the host as it is now, but the task will run after the plan's earlier tasks. For example, one task
+installs nginx, and the next starts it. The probe of the second fails, because there is no such service yet. The
+forecast holds what the earlier tasks will change, and so tells that failure from one that the real run would have, too.
 
-`judge` gives the verdict. If an earlier task may affect it, `Judgement.cause` names that task, and the step is
+`classify` gives the verdict. If an earlier task may affect it, `Classification.cause` names that task, and the step is
 unsettled. The functions after it correct the details of such a step.
 
 A resource has its attributes `before` and `after` the task. None means that it does not exist then. A query of the
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Judgement:
+class Classification:
     """The verdict on a probe. `cause` names a task that may affect the answer, and `problem` explains a failure.
 
     `lacks` is the resource without which the real call fails, although the probe has succeeded.
@@ -47,7 +47,7 @@ class Judgement:
     lacks: ResourceId | None = None
 
 
-def judge(
+def classify(
     task: Task,
     args: ModuleOptions,
     answer: ResultView,
@@ -57,7 +57,7 @@ def judge(
     read_only: bool,
     unsure: bool,
     earlier_work: str,
-) -> Judgement:
+) -> Classification:
     """Classify the `answer` that `task` gave in check mode.
 
     `read_only` means that the real run would do no more than the probe did. `unsure` means that the real call would
@@ -74,30 +74,30 @@ def judge(
     if not cause and answer.get("failed"):
         cause = _task_that_provides(answer.get(LACKS), forecast)
         if not cause and earlier_work and may_ask_server(task, args):
-            return Judgement(Verdict.READ if read_only else Verdict.UNDECIDED, earlier_work)
+            return Classification(Verdict.READ if read_only else Verdict.UNDECIDED, earlier_work)
 
     if read_only:
-        return Judgement(Verdict.READ, cause)
+        return Classification(Verdict.READ, cause)
     if answer.get("failed") and not cause:
         # A third party's module does not say what it lacks for its file, such as the directory or a key.
         writes_file = any(resource.writes for resource in managed)
         if forecast.first and writes_file and traits_of(task.resolved_action).is_third_party:
-            return Judgement(Verdict.UNDECIDED, forecast.first)
-        return Judgement(Verdict.FAILURE, problem=str(answer.get("msg")))
+            return Classification(Verdict.UNDECIDED, forecast.first)
+        return Classification(Verdict.FAILURE, problem=str(answer.get("msg")))
     # Check mode succeeds without some things that the real call needs, such as the owner of a file.
     if not answer.get("failed") and (needed := _unmet_need(managed, forecast)) is not None:
         problem = (
             f"the task needs the {needed.kind} {needed.identity}, which will not exist: no earlier task creates it"
         )
-        return Judgement(Verdict.FAILURE, problem=problem, lacks=needed)
+        return Classification(Verdict.FAILURE, problem=problem, lacks=needed)
     if changes:
-        return Judgement(Verdict.CHANGE, cause)
+        return Classification(Verdict.CHANGE, cause)
     if answer.get("failed"):  # the earlier task may fix that, and the probe has not said what would change then
-        return Judgement(Verdict.ACTION if answer.get("changed") else Verdict.UNDECIDED, cause)
+        return Classification(Verdict.ACTION if answer.get("changed") else Verdict.UNDECIDED, cause)
     if answer.get("skipped") and not managed and not is_really_skipped(task, args):  # it has no check mode
-        return Judgement(Verdict.ACTION)
+        return Classification(Verdict.ACTION)
     acts = answer.get("changed") or is_reloading_handler(task, args)
-    return Judgement(Verdict.ACTION if acts else Verdict.NONE, cause)
+    return Classification(Verdict.ACTION if acts else Verdict.NONE, cause)
 
 
 def _task_that_affects(resources: Sequence[Resource], forecast: Forecast) -> str:

@@ -1,8 +1,8 @@
-"""Find the tasks of a network device that may add back a line which an earlier task removes.
+"""Find the tasks of a network device that may restore a line which an earlier task removes.
 
-Say that one task sends `no ntp server 192.0.2.1`, and the next wants `ntp server 192.0.2.1`. The second finds its line
-there now, so its probe has no commands. An apply would stop before it, and leave the device without the line. Such a
-task is therefore left undecided, and the plan shows its arguments.
+For example, one task sends `no ntp server 192.0.2.1`, and the next declares `ntp server 192.0.2.1`. The second finds
+its line there now, so its probe has no commands. An apply would stop before it, and leave the device without the line.
+Such a task is therefore left undecided, and the plan shows its arguments.
 
 The same goes for `ip http server` before `no ip http server`, and for a port that both tasks shut or enable.
 """
@@ -45,15 +45,15 @@ class RemovedLines:
                 self._forecasts.add(name, Effect(task=task, marks=tuple(marks)))
 
     def remover_of(self, arguments: object, commands: object) -> str:
-        """Return an earlier task that undoes something which `arguments` ask for, or "".
+        """Return an earlier task that undoes something which `arguments` declare, or "".
 
         `commands` are what a task with these arguments would send to the device as it is now.
         """
         lines = _lines(arguments)
         forecast = self._forecasts.forecast
-        asked = {line.removeprefix("set ") for line in lines}
+        declared = {line.removeprefix("set ") for line in lines}
         for line, task in forecast(self._removed).marks.items():
-            if _is_asked_for(line, asked):
+            if _is_declared(line, declared):
                 return task
         # A `no …` that is not among the commands has nothing to remove now, but an earlier task may set that line.
         negated = sorted(line.removeprefix("no ") for line in lines - _lines(commands) if line.startswith("no "))
@@ -74,12 +74,12 @@ def _switched_ports(lines: Collection[str]) -> list[str]:
     return sorted({kind.lower() + number for line in lines for kind, number in _PORT.findall(line)})
 
 
-def _is_asked_for(removed: str, asked: Collection[str]) -> bool:
-    """Whether a text in `asked` is the `removed` line, begins with it, or is its last word or the end of its path."""
+def _is_declared(removed: str, declared: Collection[str]) -> bool:
+    """Whether a `declared` text is the `removed` line, begins with it, or is its last word or the end of its path."""
     last_word = re.split(r"[ /=]", removed)[-1]  # a resource module has only the `20` of `vlan 20`
-    if last_word in asked:
+    if last_word in declared:
         return True
-    for text in asked:
+    for text in declared:
         if f"{text} ".startswith(f"{removed} "):
             return True
         is_end_of_path = "/" in text and removed.endswith(text)

@@ -187,7 +187,7 @@ def _names_in(item: ItemRun, text: object, *, bare: bool) -> tuple[str, ...]:
 
 
 class _NamedVariables:
-    """The variables that the unrendered texts of `item` name, and those that their values name in turn."""
+    """The variables that the unrendered texts of `item` name, and those that their values name."""
 
     def __init__(self, item: ItemRun) -> None:
         self._item = item

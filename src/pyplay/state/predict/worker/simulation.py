@@ -1,10 +1,10 @@
 """Correct what a probe has found for the changes that earlier tasks are expected to make.
 
-Say that one task writes a script, a second gives it the mode that it then has, and a third removes it. Each probe sees
-the host as it is now, so the first two would create the file, and the third would have nothing to do. But when their
-turn comes, the second has nothing to do, and the third removes the file. That is what a plan shows.
+For example, one task writes a script, a second gives it the mode that it then has, and a third removes it. Each probe
+sees the host as it is now, so the first two would create the file, and the third would have nothing to do. But in the
+apply, the second has nothing to do, and the third removes the file. That is what a plan shows.
 
-For each resource, `_state_of` plays the earlier changes over the state that the probe found. `_starting_from` then
+For each resource, `_state_of` applies the earlier changes to the state that the probe found. `_starting_from` then
 works out the task's change from that state. Like every expectation, this changes nothing that an apply checks.
 """
 
@@ -33,8 +33,8 @@ type _State = Attributes | _Unknown | None
 """The attributes that are known, or None if the resource does not exist."""
 
 
-class InTurn(NamedTuple):
-    """What an item is expected to do when its turn comes.
+class ExpectedWork(NamedTuple):
+    """What an item is expected to do, once the earlier tasks have made their changes.
 
     Attributes:
         resources: All that it manages.
@@ -54,7 +54,7 @@ class InTurn(NamedTuple):
         return None if self.may_change_unpredictably else False
 
 
-def in_turn(probed: Iterable[Resource], changes: ExpectedChanges, author: Author) -> InTurn:
+def simulate(probed: Iterable[Resource], changes: ExpectedChanges, author: Author) -> ExpectedWork:
     """Return what becomes of the resources that `author` has `probed`, after the earlier `changes`."""
     states = [(each, _state_of(each, changes, author)) for each in probed if each.change is not Change.READ]
     # The state, by now, of each resource that the task names and that its probe would create.
@@ -62,16 +62,16 @@ def in_turn(probed: Iterable[Resource], changes: ExpectedChanges, author: Author
     already_exists = bool(created) and not any(state is None or state is _Unknown.STATE for state in created)
     resources: list[Resource] = []
     for resource, state in states:
-        if already_exists and resource.implied and resource.change is Change.CREATE and resource.id.kind != "path":
+        comes_with_creation = resource.implied and resource.change is Change.CREATE and resource.id.kind != "path"
+        if already_exists and comes_with_creation:
             resources.append(replace(resource, change=Change.NONE))  # only a new user gets a group, for example
         elif state is _Unknown.STATE or state is resource.before:
             resources.append(resource)
         else:
             resources.append(_starting_from(state, resource))
     revised = tuple(new for new, (old, _) in zip(resources, states, strict=True) if new is not old)
-    return InTurn(
-        tuple(resources), revised, may_change_unpredictably=any(state is _Unknown.STATE for _, state in states)
-    )
+    has_unknown_state = any(state is _Unknown.STATE for _, state in states)
+    return ExpectedWork(tuple(resources), revised, may_change_unpredictably=has_unknown_state)
 
 
 def _state_of(resource: Resource, changes: ExpectedChanges, author: Author) -> _State:
@@ -138,33 +138,33 @@ def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
     if resource.after is None:
         return replace(resource, change=Change.NONE if state is None else Change.REMOVE)
     if state is None:
-        return replace(resource, change=Change.CREATE, before=None, after=_asked(resource))
-    asked = _asked(resource)
+        return replace(resource, change=Change.CREATE, before=None, after=_declared_attributes(resource))
+    declared = _declared_attributes(resource)
     found = resource.before or {}
     unknown = list(resource.unknown)
     if resource.change is Change.CREATE and resource.id.kind != "path":
         unknown = []  # the host chooses some attributes of a new resource, such as a user's id, but only once
     # The probe has worked out the `derived` attributes from the state that it has found.
-    for name in sorted(asked.keys() & resource.derived):
+    for name in sorted(declared.keys() & resource.derived):
         old = state.get(name)
-        new = asked[name]
+        new = declared[name]
         if "type" in resource.derived:  # as with `force: false`, they hold only for a file that the task itself creates
-            del asked[name]
+            del declared[name]
         elif is_list(old) and is_list(new):  # groups that are appended
-            asked[name] = [*old, *(each for each in new if each not in old)]
+            declared[name] = [*old, *(each for each in new if each not in old)]
         elif name not in DIGESTS and old not in (new, found.get(name)):
-            del asked[name]
+            del declared[name]
             unknown.append(name)
-    differs = any(state.get(name) != value for name, value in asked.items())
+    differs = any(state.get(name) != value for name, value in declared.items())
     change = Change.UPDATE if differs or unknown or _may_do_more(resource) else Change.NONE
-    return replace(resource, change=change, before=state, after=asked, unknown=tuple(unknown))
+    return replace(resource, change=change, before=state, after=declared, unknown=tuple(unknown))
 
 
-def _asked(resource: Resource) -> dict[str, Any]:
-    """Return the attributes that the task asks for. Of a resource that needs no change, a probe reports all."""
+def _declared_attributes(resource: Resource) -> dict[str, Any]:
+    """Return the attributes that the task declares. Of a resource that needs no change, a probe reports all."""
     after = resource.after or {}
-    asks_for_all = resource.changes or resource.wanted is None or kind_of(resource.id.kind).is_part
-    names = after if asks_for_all else (*(resource.wanted or ()), *resource.derived)
+    declares_all = resource.changes or resource.wanted is None or kind_of(resource.id.kind).is_part
+    names = after if declares_all else (*(resource.wanted or ()), *resource.derived)
     return {name: after[name] for name in names if name in after and name != FILE_CONTENT}
 
 

@@ -1,7 +1,8 @@
-"""Look at the files that an undecided step would manage, so that an apply notices if they change after the plan.
+"""Make the host calls that a plan needs besides an item's own probe. None of them changes the host or fails the plan.
 
-A `copy` with `when: check.rc == 0` is undecided: the plan cannot tell whether it runs. If somebody edits its `dest`
-after the review, the apply must still not overwrite that edit unnoticed.
+- `with_probes` reads the files that an undecided step would manage, as for a `copy` with `when: check.rc == 0`. If
+  somebody edits its `dest` after the review, the apply notices that, and does not overwrite the edit.
+- `with_revoked_access` and `with_readable_files` find out what the plan may show of a file's text.
 
 These probes predict nothing. They see the host as it is now, render no template, and run no lookup that may have side
 effects.
@@ -47,7 +48,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.parts import RemoteCall, SendCall
     from pyplay.tasks.remote import TaskRemote
 
-_LEFT_OUT = ("owner", "group", "validate")  # an earlier task may create the account; a validator is a program
+_OMITTED_OPTIONS = ("owner", "group", "validate")  # an earlier task may create the account; a validator is a program
 
 
 def can_ask_host(step: Step, probe: ItemProbe) -> bool:
@@ -102,7 +103,7 @@ async def with_revoked_access(step: Step, probe: ItemProbe) -> Step:
     if has_text or step.private or step.keywords.hides_diff or not can_ask_host(step, probe):
         return step
     kind, identity = removed[0]
-    path = identity if kind == "path" else "/".join(identity.rsplit(":", 1))
+    path = identity if kind == "path" else "/".join(identity.rsplit(":", 1))  # a rule is named DIRECTORY:FILE
     with tolerating_errors(probe), suppress(KeyError, TypeError, ValueError):
         remote = extra_call(probe, probe.recorder.item.templar(), {}, diff=False).remote
         text = base64.b64decode((await remote.module("ansible.builtin.slurp", {"src": path}))["content"]).decode()
@@ -167,7 +168,7 @@ async def _observe(call: ActionCall, forecast: Forecast, *, reads_source: bool) 
             probes.append(Call(module=name, args=to_stored(args), resources=finding.resources, binding=binding))
         return finding.result
 
-    args = {name: value for name, value in call.args.items() if name not in _LEFT_OUT}
+    args = {name: value for name, value in call.args.items() if name not in _OMITTED_OPTIONS}
     call = replace(call, args=args, remote=intercepted(call.remote, probe))
     action = traits_of(call.task.resolved_action)
     has_local_source = action.name == "copy" and "content" not in args and not args.get("remote_src")

@@ -1,8 +1,8 @@
 """Make the step of an item that is undecided: only the apply can tell whether it runs, or with which arguments.
 
-Take a task with `when: migration.rc == 0`, after a command that the plan has not run. Later tasks must be planned so
-that they are right in both cases. So its result and the variables that it may set become unknown, its handlers may run,
-and the worst that it can do goes into the forecast.
+An example is a task with `when: migration.rc == 0`, after a command that the plan has not run. Later tasks must be
+planned so that they are right in both cases. So its result and the variables that it may set become unknown, its
+handlers may run, and the worst that it can do goes into the forecast.
 
 Of `include_tasks: "{{ migration.stdout }}.yml"`, not even that much is known. Its step gets `open_ended`, and the apply
 runs the included tasks without comparing them with the plan.
@@ -51,7 +51,7 @@ def leave_undecided(
     `variables` are the names that it would set, if the caller knows them. `is_reached` says whether the apply is
     certain to get as far as the item's `when`.
     """
-    refuse_ahead()  # an item that was started early gives up here and runs in its turn, so effects stay in order
+    refuse_ahead()  # if look-ahead has started the item early, it restarts later, so that effects stay in order
     item = draft.item
     task = item.task
     action = traits_of(task.resolved_action)
@@ -88,7 +88,7 @@ def leave_undecided(
         draft.effects.mark(CONTROLLER, REGROUPS)
     elif action.gathers_facts or action.is_third_party:  # either may return any fact
         draft.mark_variables(NEW_FACTS)
-    if not uncertainty.contingent:  # the forecast leaves out what happens only after a failure, as in `rescue`
+    if not uncertainty.contingent:  # the forecast omits what happens only after a failure, as in `rescue`
         if harmless:  # it counts as no change, but may still write a file that a later command reads
             draft.mark_unseen(args)
         elif action.contacts_host or open_ended:
@@ -120,8 +120,8 @@ def _only_reads_device(task: Task, args: ModuleOptions) -> bool:
         return True
     from pyplay.plugins.network.commands import only_shows  # noqa: PLC0415  # only for devices
 
-    given = args.get("commands") or args.get("command")
-    commands = given if is_list(given) else [given]
+    listed = args.get("commands") or args.get("command")
+    commands = listed if is_list(listed) else [listed]
     return all(isinstance(command, str) and only_shows(command) for command in commands)
 
 

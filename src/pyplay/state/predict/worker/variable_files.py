@@ -1,8 +1,8 @@
 """Tell whether an earlier task may write a file of `vars_files`, `host_vars` or `group_vars` during planning.
 
 - If the plan lists the change, the file's variables are unknown.
-- If a command on the controller only names the file, the plan goes on with their present values. But a failure that
-  rests on one of them is left to the apply.
+- If a command on the controller only names the file, the plan continues with their present values. But a failure that
+  depends on one of them is left to the apply.
 
 For the apply's side, see `apply.controller.changed_variables`.
 """
@@ -48,12 +48,16 @@ class VariableFiles:
         listed = self._files.listed_paths
         if not (listed or self._words.marks):
             return ""
-        names = {*_DIRECTORIES, *(posixpath.basename(str(name)) for each in play.vars_files for name in choices(each))}
+        file_names = (posixpath.basename(str(name)) for each in play.vars_files for name in choices(each))
+        names = {*_DIRECTORIES, *file_names}
         writers = (task for path, task in listed.items() if not names.isdisjoint(path.split("/")))
         return first_cause(writers) or self._words.task_with_mark(*sorted(names))
 
     def command_naming(self, scope: Scope, name: str) -> str:
-        """Return a command that names the file of the variable `name`, or "". Raises UnknownUseError, see above."""
+        """Return a command that names the file of the variable `name`, or "".
+
+        Raises UnknownUseError if the plan lists a change to that file.
+        """
         variables = unwrapped(scope)
         source = variables.source_of(name) if isinstance(variables, VariableScope) else None
         if source is None or source.origin is None:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 class WatchedTask:
-    """The task that `planned` makes of `run`."""
+    """Wraps the task that `planned` creates for `run`, and notes each variable that its templates read."""
 
     def __init__(self, run: TaskRun, planned: Callable[[TaskRun], RunnableTask]) -> None:
         self._host = run.host
