@@ -3,7 +3,8 @@
 import pytest
 from plan_steps import resource, step
 
-from pyplay.state.apply.worker.applied_item import after_removal, without_temporary_files
+from pyplay.state.apply.worker.replacements import after_removal
+from pyplay.state.apply.worker.temporary_files import without_temporary_files
 from pyplay.state.plan.model.traits import TEMPORARY_PATH
 from pyplay.state.plan.model.values import Pending
 

@@ -16,9 +16,8 @@ from pyplay.state.apply.controller.apply_observer import (
     _is_performed_action,
     _may_have_acted,
     _only_reads,
-    has_come_true,
-    unshown_changes,
 )
+from pyplay.state.apply.controller.unshown_changes import has_planned_values, unshown_changes
 from pyplay.state.apply.worker.task_checks import ApplyOptions
 from pyplay.state.plan.model.replacements import Replacement
 from pyplay.state.plan.model.steps import (
@@ -100,7 +99,7 @@ def test_the_summary_names_what_the_plan_has_not_shown(done, planned, lines):
     ],
 )
 def test_whether_the_values_of_a_plan_have_come_true(planned, done, expected):
-    assert has_come_true(step(planned), step(done)) is expected
+    assert has_planned_values(step(planned), step(done)) is expected
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Carry out a plan, and stop each host that no longer matches it. Start reading at `run_apply`.
+"""Apply a plan, and stop each host that no longer matches it. Start reading at `run_apply`.
 
 An apply runs the playbooks again, from the plan's snapshot. Suppose that the plan has a `stat`, and then a `copy` to
 `/etc/motd` whose `when` tests the result:
@@ -11,7 +11,7 @@ An apply runs the playbooks again, from the plan's snapshot. Suppose that the pl
 4. `deviation_check` stops the host if the `copy` would now be skipped, and `changed_reads` names the `stat` as the
    cause.
 5. `applied_item` finds the step of the `copy` and compares the arguments. `intents` tells the ledger of the change.
-6. `applied_calls` sends the planned state along with the call, and the host writes only if it finds that state.
+6. `applied_calls` sends the planned state with the call, and the host writes only if it finds that state.
 
 Each check comes before its change. What the plan could not know, and what the playbook itself has caused since, runs as
 in a regular run (`unplanned`). The `summary` names those changes.

@@ -9,4 +9,5 @@ Suppose that an apply creates the user `bob` on web1, and that a prune removes h
    call with `state: absent` instead of that task, once it has identified the machine.
 
 `cloud_calls` does the work of `examine` for a resource with a cloud's id, and `transfers` for `synchronize`.
+`read_ahead` sends the expected calls of several tasks in one round trip.
 """

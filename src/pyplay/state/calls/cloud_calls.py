@@ -78,7 +78,7 @@ class CloudCall:
         self._candidates: Mapping[str, Sequence[str]] | None = args.get(CANDIDATES)
         self._scope = declaration.cloud_scope(self._args)  # the endpoint of its resources
         self._present = not has_any_value(self._args, declaration.absent)  # false for `state: absent`
-        self._wanted = self._table.wanted(self._args)  # the attributes that the arguments ask for
+        self._declared = self._table.wanted(self._args)  # the attributes that the arguments declare
         # `result` is the path of the ids in the module's result. A bucket has none, since its name is its id.
         self._name_is_id = not self._table.result  # such a module needs no check mode
 
@@ -108,7 +108,7 @@ class CloudCall:
                 return replace(predicted, result={"failed": True, "changed": False}, contradicted=True)
             if not self._name_is_id and not predicted.result.get("changed"):
                 return predicted  # the module's own check mode has found nothing to do
-        finding = await self._with_account(await self._carry_out(predicted))
+        finding = await self._with_account(await self._make_call(predicted))
         return replace(finding, machine=finding.machine or predicted.machine)
 
     def _are_exact_ids_gone(self) -> bool:
@@ -182,7 +182,7 @@ class CloudCall:
         table = self._table
         self._before = await self._read(ids)
         if not self._exact_ids:
-            # A resource is of no use if the task asks for a value that no update can give it.
+            # A resource is of no use if the task declares a value that no update can give it.
             usable = [cloud_id for cloud_id in self._before if table.can_become(self._before[cloud_id], self._args)]
             if not table.count:  # without an option such as `exact_count`, a call has one resource
                 usable = usable[:1]
@@ -208,7 +208,7 @@ class CloudCall:
             removed_ids = list(self._before) if changed else []
         only_updates = changed and not (new_names or removed_ids)
 
-        mappings = [*gone, *(self._mapping(name, None, self._wanted) for name in new_names)]
+        mappings = [*gone, *(self._mapping(name, None, self._declared) for name in new_names)]
         mappings += self._predict_existing(removed_ids, changed=changed, only_updates=only_updates)
         if self._candidates is None and not self._exact_ids and not new_names:
             # This tells the recovery of an interrupted apply that nothing exists under the provisional name.
@@ -223,12 +223,12 @@ class CloudCall:
     ) -> Iterator[_ResourceJson]:
         """Yield the predictions for the resources that exist already."""
         # The module does not say which resources it updates. If no attribute shows that either, all of them count.
-        updates_all = only_updates and all(self._state(each) == self._wanted for each in self._before.values())
+        updates_all = only_updates and all(self._state(each) == self._declared for each in self._before.values())
         for cloud_id, description in self._before.items():
             if cloud_id in removed_ids:
                 after = None
             elif changed:
-                after = self._wanted
+                after = self._declared
             else:
                 after = self._state(description)
             yield self._mapping(cloud_id, description, after, changes=updates_all)
@@ -238,13 +238,13 @@ class CloudCall:
 
         The call also counts as changed if it has options that no description shows, or if its result is needed.
         """
-        mapping = self._mapping(name, self._before.get(name), self._wanted if self._present else None)
+        mapping = self._mapping(name, self._before.get(name), self._declared if self._present else None)
         must_run = self._present and (needs_result or not self._table.is_predictable(self._args))
         changed = mapping["change"] != "none" or must_run
         return self._with_resources(replace(read, result={"changed": changed}), [mapping])
 
     def _count(self) -> int:
-        """Return how many resources the task asks for, and at least 1."""
+        """Return how many resources the task declares, and at least 1."""
         count = "".join(texts_at(self._args, self._table.count))
         return max(int(count), 1) if count.isdecimal() else 1
 
@@ -260,7 +260,7 @@ class CloudCall:
 
     # -- making the call -----------------------------------------------------------------------------------------
 
-    async def _carry_out(self, predicted: Finding) -> Finding:
+    async def _make_call(self, predicted: Finding) -> Finding:
         """Make the real call, and return it with what it has done to each resource."""
         table = self._table
         args = table.selecting(self._args, self._selected)
@@ -303,7 +303,7 @@ class CloudCall:
     def _states_after_change(self, ids: Sequence[str], descriptions: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
         """Return the attributes of the resources `ids` after a successful change.
 
-        A cloud may take a while to show a change, so a resource without a description is taken to be as wanted. That
+        A cloud may take a while to show a change, so a resource without a description is taken to be as declared. That
         needs some sign that it exists: the module has returned its id, or it was there before.
         """
         states: dict[str, dict[str, Any]] = {}
@@ -311,7 +311,7 @@ class CloudCall:
             if cloud_id in descriptions:
                 states[cloud_id] = self._state(descriptions[cloud_id])
             elif not self._name_is_id or self._before:
-                states[cloud_id] = self._wanted
+                states[cloud_id] = self._declared
         return states
 
     # -- reporting resources -------------------------------------------------------------------------------------

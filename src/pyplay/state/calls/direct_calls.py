@@ -116,7 +116,7 @@ def _call_locked_out(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OpenPlay:
-    """A `play` that `run` is in the middle of. Between its tasks, direct calls can use its workers.
+    """A `play` that the session `run` is currently running. Between its tasks, direct calls can use its workers.
 
     Attributes:
         hosts: For each machine that the workers can reach, the host whose worker makes its call.

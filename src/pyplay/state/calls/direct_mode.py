@@ -92,7 +92,7 @@ async def on_locked_out_machines(calls: Mapping[str, DirectCall], connect: Direc
 async def on_open_machines(
     calls: Mapping[str, tuple[str, DirectCall]], connect: DirectAccess, *, keeps_login: bool = True
 ) -> dict[str, Any]:
-    """The same for machines that a run has just worked on. Each call comes with the host name that leads there."""
+    """The direct call that makes `calls` over the open connections. Each comes with the host name of its machine."""
     return {
         machine: await call(connect.through_worker(target, keeps_login=keeps_login))
         for machine, (target, call) in calls.items()
@@ -199,7 +199,7 @@ class DirectAccess:
     def locked_out(self, machine: str) -> DirectAccess:
         """Return the access to `machine`, which refuses new logins.
 
-        It uses the login with which the worker first reached the machine. The playbook may have moved on to another.
+        It uses the login with which the worker first reached the machine. The playbook may have changed to another.
         """
         access = DirectAccess(self._context, self._task, self._host, machine)
         destinations = self.probing({}).access.visits.of(machine)

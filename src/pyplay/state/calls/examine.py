@@ -9,9 +9,9 @@ leaves little time for anything to come between the two.
 
 The host answers with a JSON mapping for each resource (see `ledger.resources.entries`).
 
-Three kinds of call take another way. `find_unchanged` asks about many calls at once, so that most need not be sent. A
-cloud module whose resources have ids goes through `cloud_calls`. A task that is handed over to ansible-core reports no
-resources.
+Three kinds of call are handled differently. `find_unchanged` asks about many calls at once, so that most need not be
+sent. A cloud module whose resources have ids goes through `cloud_calls`. A task that is handed over to ansible-core
+reports no resources.
 """
 
 from __future__ import annotations
@@ -138,7 +138,7 @@ class _Unchanged(NamedTuple):
 
 
 def _keeps_paths(predicted: Iterable[Mapping[str, Any] | None], resources: Sequence[Resource]) -> bool:
-    """Whether the paths of `resources` still lead to the same files once the `predicted` states have come about.
+    """Whether the paths of `resources` still lead to the same files once the `predicted` states are real.
 
     The host has resolved each path as it is now. The result stays right if the path leads only through directories,
     and through no link, both now and then.
@@ -156,7 +156,8 @@ def _repeats(mappings: Sequence[Any], approved: Call) -> bool:
 async def find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOptions]) -> Mapping[int, object]:
     """Ask the host in one round trip which of many `calls` would change nothing, as for the files of a recursive copy.
 
-    The result is keyed by the `id` of their arguments. Its values come back to `examine` as the option PREFETCHED.
+    The result is keyed by the `id` of their arguments. Its values are later passed to `examine` as the option
+    PREFETCHED.
     """
     # The host gets the first call in full, and for each call only the arguments that they differ in.
     common = {option for option, value in calls[0].items() if all(args.get(option) is value for args in calls)}
@@ -206,7 +207,7 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
 async def is_world_readable(remote: Remote, path: str, *, may_create: bool = False) -> bool:
     """Whether every user of the host can read the file `path`. Raises as `Remote.module` does.
 
-    With `may_create`, a missing file is judged by the mode that it would get.
+    With `may_create`, a missing file counts with the mode that it would get.
     """
     file = ResourceId("path", path)
     finding = await examine(remote, *observing_call([file], {file: {"content": False}}), Terms(is_probe=True))
@@ -265,7 +266,7 @@ class Examiner:
         self._builtin = ""  # the name of the module, if it is built in
         self._secret_options: tuple[str, ...] = ()
         self._declaration: Declaration | None = None
-        self._desired: DesiredResources | None = None  # for a third-party module, what its arguments ask for
+        self._desired: DesiredResources | None = None  # for a third-party module, what its arguments declare
 
     def __call__(self, module: BuiltModule, access: HostAccess) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return `module` with the reporting code added, and the instructions for that code, if it needs any."""

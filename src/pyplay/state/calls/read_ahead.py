@@ -1,8 +1,8 @@
 """Send the calls that a host's next tasks are expected to make, so that their answers share one round trip.
 
 A plan expects the calls of the last apply (`recording.worker.last_calls`), and an apply those of its plan
-(`apply.worker.rechecks`). No task is evaluated early. Each runs in its turn, up to the point at which it would
-send its call, and may then take an early answer instead. `tasks.lookahead.early_answers` says when it may.
+(`apply.worker.rechecks`). No task is evaluated early. The tasks run sequentially, each up to the point at which it
+would send its call, and may then take an early answer instead. `tasks.lookahead.early_answers` says when it may.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ async def may_read_ahead(item: ItemRun, call: RemoteCall) -> bool:
     """Whether `call` of `item` may take an early answer, and send the calls that follow it."""
     if item.context.early_answers is None or item.outcome.delegate or item.core or PREFETCHED in call.options:
         return False
-    # A loop item that is ahead of its turn has earlier ones in flight, which may yet change the host.
+    # A loop item that look-ahead has started early has earlier ones in flight, which may yet change the host.
     if is_ahead() or not only_calls_modules(item.task) or call.remote.request.background:
         return False
     # With `invocation`, the result names the source of a copy. Kept files must be those of real calls.
@@ -56,7 +56,7 @@ async def may_read_ahead(item: ItemRun, call: RemoteCall) -> bool:
 class ReadAhead:
     """Finds the early answer for the call of `item`, which is the one at `position` among the `expected` calls.
 
-    The other expected calls are sent with the same `terms`. None stands for a task that will disturb the host.
+    The other expected calls are sent with the same `terms`. None stands for a task that may change the host.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""Describe how a call has reached its machine, so that the ledger can have it repeated there without its playbook.
+"""Describe how a call has reached its machine, so that it can be repeated there without its playbook.
 
 That takes the connection variables, without passwords and other secrets, and the identity of the machine that has
 answered, in the form that `ledger.machines` compares with its records.
@@ -112,8 +112,8 @@ def machine_identity_of(peer: Peer, self_reported: Mapping[str, str]) -> JsonObj
 
 def identity_key(identity: JsonObject) -> tuple[str, str]:
     """Return what tells identities apart: which machine has answered, and at which address."""
-    dialled = identity["anchors"][0]  # `_machine_identity` puts the address first, and then the host key if any
-    return identity["binding"], dialled
+    address_anchor = identity["anchors"][0]  # `_machine_identity` puts the address first, and then the host key if any
+    return identity["binding"], address_anchor
 
 
 @lru_cache(4096)

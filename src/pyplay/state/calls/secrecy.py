@@ -73,7 +73,10 @@ class Secrecy:
     def __init__(
         self, raw_args: ModuleOptions, secrets: SecretTexts, *, private: bool, shows_diff: bool = True
     ) -> None:
-        self._raw_args, self._secrets, self._private, self._shows_diff = raw_args, secrets, private, shows_diff
+        self._raw_args = raw_args
+        self._secrets = secrets
+        self._private = private
+        self._shows_diff = shows_diff
 
     def mark_secrets(self, call: Call, declared: Collection[str] | None, content: bytes | str | None) -> Call:
         """Return `call` with the names of its secret arguments and resource attributes filled in.
@@ -173,11 +176,8 @@ class Secrecy:
             names |= set(DIGESTS)
         # A job of `at` is named by the digest of its command.
         is_secret_job = resource.id.kind == "at_job" and reveals_secret(call.args)
-        if (
-            is_secret_job
-            or reveals_secret([identity, *resource.needs])
-            or (self._private and not self._has_literal_name(identity))
-        ):
+        has_private_name = self._private and not self._has_literal_name(identity)
+        if is_secret_job or has_private_name or reveals_secret([identity, *resource.needs]):
             names.add(IDENTITY)  # the resource's whole name is secret
         elif (encrypted and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
             names.add(SELECTOR)  # only what follows the "#" is
@@ -205,7 +205,7 @@ def _has_text(resource: Resource) -> bool:
 
 
 def _is_literal(value: Any) -> bool:
-    """Whether an unrendered `value` stands in the playbook in clear, with no template or vault text in it."""
+    """Whether an unrendered `value` is plain text in the playbook, with no template or vault text in it."""
     if is_map(value):
         return all(map(_is_literal, value.values()))
     if is_list(value):

@@ -1,4 +1,4 @@
-"""Carry out a task's `lifecycle` keyword in regular runs, plans and applies.
+"""Implement a task's `lifecycle` keyword in regular runs, plans and applies.
 
 Suppose that a task creates a database, with `ignore_changes`, an action on `after_create`, and `prevent_destroy`:
 

@@ -2,7 +2,7 @@
 
 A task with `input: "{{ schema_version }}"` reports a change whenever that value differs from the last apply's, and so
 can trigger actions or replacements. No host is called. A digest of the value is compared with the one in the ledger,
-and the outcome takes the form of any other call's: a `Finding`, which is a result together with its resources.
+and the outcome is a `Finding`, as for any other call: a result together with its resources.
 """
 
 from __future__ import annotations

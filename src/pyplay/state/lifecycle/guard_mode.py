@@ -1,7 +1,7 @@
-"""The mode of a regular run beside a ledger: it records nothing, but `prevent_destroy` holds.
+"""The mode of a regular run in a project that has a ledger: it records nothing, but enforces `prevent_destroy`.
 
-A database that an apply has protected must not fall to `state: absent` just because somebody runs the playbook without
-a plan. So each module call that may remove something is first shown to `ledger_guard`.
+A database that an apply has protected must not be removed by `state: absent` just because somebody runs the playbook
+without a plan. So each module call that may remove something is first checked by `ledger_guard`.
 
 The ledger, and the code that reads it, are loaded only when a call may remove something.
 """

@@ -78,10 +78,8 @@ class ItemActions:
         happening = {f"after_{event}": happens for event, happens in self.events.items()}
         for trigger in self._triggers:
             with suppress(AuthorError):  # `on_failure` may read what an action registers
-                if (
-                    triggers.on_failure(templar, trigger) == "taint"
-                    and triggers.fires(templar, trigger, happening) is True
-                ):
+                taints = triggers.on_failure(templar, trigger) == "taint"
+                if taints and triggers.fires(templar, trigger, happening) is True:
                     return True
         return False
 

@@ -1,4 +1,4 @@
-"""Carry out the `lifecycle` keyword for one task or loop item, in this order.
+"""Implement the `lifecycle` keyword for one task or loop item, in this order.
 
 1. Check its preconditions.
 2. If it has `ignore_changes` or `action_trigger`, try its module call in check mode to learn what it would change.
@@ -9,7 +9,7 @@ If the item fails after it has created its resource, that is marked as tainted, 
 
 The rules must work alike in regular runs, plans and applies. So they are middleware, which `ItemRules.around` puts
 around whatever the item does anyway. What plans and applies add is in `predict.worker.planned_lifecycle` and
-`apply.worker.applied_item`.
+`apply.worker.replacements`.
 
 The events in `action_trigger` are `create`, `update` and `destroy`. A `Finding` is a call's result together with its
 resources. `DATA` is the module `pyplay.builtin.data`, which calls no host (see `data_resource`).
@@ -97,8 +97,8 @@ def with_rules(run: TaskRun, ledger_view: LedgerView | None) -> RunnableTask:
 class ItemRules:
     """The lifecycle rules of the item of `recorder`, in which it stores what the ledger must know of them.
 
-    `task_run` runs the actions of `action_trigger`. `replaces` says whether this kind of run replaces resources; plain
-    runs do not.
+    `task_run` runs the actions of `action_trigger`. `replaces` says whether this kind of run replaces resources;
+    regular runs do not.
 
     Attributes:
         is_recreated: Whether the item's resources are replaced under the same name, or are applied again as if they

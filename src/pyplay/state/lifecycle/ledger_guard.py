@@ -1,7 +1,7 @@
 """Consult the ledger for `prevent_destroy` in a regular run, which otherwise has nothing to do with the ledger.
 
-`guard_mode` asks here before a call such as `state: absent`. The call is tried in check mode to learn what it would
-remove. If the ledger cannot be read in time, the call is refused, since the resource may be protected. Tasks that
+`guard_mode` calls this module before a call such as `state: absent`. The call is tried in check mode to learn what it
+would remove. If the ledger cannot be read in time, the call is refused, since the resource may be protected. Tasks that
 remove nothing never wait for the ledger.
 """
 
@@ -52,7 +52,7 @@ class LedgerGuard:
         connection, _ = await call.remote.route()
         machine = machine_behind(connection, request.target)
         if await self._protections(machine):
-            refuse_ahead()  # the task must wait for its turn, so that check mode sees what the earlier ones have done
+            refuse_ahead()  # wait for the earlier tasks, so that check mode sees what they have done
         rules = request.task.lifecycle
         # Only an explicit `prevent_destroy: false` lifts the protection of the task's own resource.
         lifts = rules is not None and not flag(request.templar, rules.prevent_destroy, RULE, default=True)
@@ -76,7 +76,7 @@ class LedgerGuard:
         )
 
     def _future_for(self, scope: str) -> tuple[Future[Protections], float]:
-        """Return the query for `scope` that all tasks share, and its deadline. One that has failed is started anew."""
+        """Return the query for `scope` that all tasks share, and its deadline. A failed query is started again."""
         if scope in self._futures:
             future, deadline = self._futures[scope]
             has_failed = future.done() and future.exception() is not None

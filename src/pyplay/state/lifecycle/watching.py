@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pyplay.state.recording.worker.rule_records import RuleRecords
 
 
-class _Cause(NamedTuple):
+class _FiredWatch(NamedTuple):
     """A watch that fires. `name` is its name for users, and `sure` says whether the change is certain."""
 
     watch: Watch
@@ -44,13 +44,13 @@ def triggered_replacement(watches: dict[Watch, str], task: Task, host: str, reco
     _check_attributes(watches, task, host, records)
     if fired := [name for watch, name in watches.items() if records.has_fired_elsewhere(host, watch)]:
         return Replacement(forced=True, notes=(f"triggered by {', '.join(fired)}, which changed since the last apply",))
-    causes: list[_Cause] = []
+    causes: list[_FiredWatch] = []
     for watch, name in watches.items():
         for event in records.history.events(host, watch):
             if event.change is Change.CREATE and not records.claimed(event.scope, host, watch.address, event.key):
                 continue
             item_watch = watch._replace(key=event.key or watch.key)  # narrowed to the loop item that changes
-            causes.append(_Cause(item_watch, name, event.sure))
+            causes.append(_FiredWatch(item_watch, name, event.sure))
     if not causes:
         return None
     sure = any(cause.sure for cause in causes)

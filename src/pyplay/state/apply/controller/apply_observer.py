@@ -15,22 +15,22 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from functools import cached_property
-from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
-from pyplay.ledger.resources.model import Change, ResourceId, kind_name
+from pyplay.ledger.resources.model import Change
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.state.apply.controller.changed_variables import ChangedVariables
 from pyplay.state.apply.controller.observed_summary import ObservedSummary
 from pyplay.state.apply.controller.preflight import Preflight
+from pyplay.state.apply.controller.replacement_progress import ReplacementProgress
+from pyplay.state.apply.controller.unshown_changes import has_planned_values, unshown_changes
 from pyplay.state.apply.worker.changed_reads import (
     ReadTracker,
     are_caused_by_playbook,
@@ -41,22 +41,18 @@ from pyplay.state.apply.worker.changed_reads import (
 from pyplay.state.apply.worker.later_stops import LaterTasks
 from pyplay.state.apply.worker.stopped_hosts import StoppedHosts
 from pyplay.state.apply.worker.task_checks import CAUSED_BY_PLAYBOOK, ApplyOptions, compared_plan
-from pyplay.state.apply.worker.transfers import unlisted_deletions, unlisted_files
 from pyplay.state.apply.worker.unplanned import UnplannedTasks
 from pyplay.state.plan.model.approvals import Approvals
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import key_of, task_place
-from pyplay.state.plan.model.steps import WHOLE_TASK, Expectation, HostStatus, Plan, Step, Verdict
+from pyplay.state.plan.model.steps import WHOLE_TASK, HostStatus, Plan, Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
-from pyplay.state.plan.render.document import HIDDEN
-from pyplay.state.plan.render.plan_text import pluralize
 from pyplay.state.plan.snapshot.replay_keys import ReplayOnly, UnrecordedQuestion
 from pyplay.state.recording.worker.attachments import steps_of
-from pyplay.state.recording.worker.trigger_history import TriggerHistory
 from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.language.templating.conditional import ConditionResult
@@ -66,48 +62,17 @@ if TYPE_CHECKING:
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext, TemplarSource
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.plan.model.replacements import Replacement
-    from pyplay.state.plan.model.steps import Transfer
     from pyplay.tasks.contract.executor import StoppedTask
     from pyplay.tasks.contract.messages import Round
-
-
-_SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
-
-
-class ReplacementProgress:
-    """Tracks the progress of an apply's replacements, in which a new resource takes the place of an old one.
-
-    Attributes:
-        history: What the tasks changed on each host.
-        started: The replacements that have started, by host, task address (see `stable_address`) and loop item.
-        failed_hosts: The hosts that became unreachable or had a failed task, even a rescued one. There is one
-            exception: a task that manages no resource, such as a command, may fail under `ignore_errors`.
-    """
-
-    def __init__(self) -> None:
-        self.history = TriggerHistory()
-        self.started: dict[tuple[str, str, int], Replacement] = {}
-        self.failed_hosts: set[str] = set()
-
-    def result_received(self, task: Task, result: TaskResult) -> None:
-        """Note the changes of `result`, the replacements that it has started, and whether its host has failed."""
-        self.history.add(result.host, steps_of(result))
-        is_excused = result.ignored and not (task.lifecycle or traits_of(task.resolved_action).may_manage)
-        # A `retried` failure only begins its block again, and so counts as none.
-        if result.unreachable or (result.failed and not (is_excused or result.retried)):
-            self.failed_hosts.add(result.host)
-        for step in steps_of(result):
-            if step.replacement is not None:
-                self.started[result.host, stable_address(step.address), step.item] = step.replacement
 
 
 class ApplyObserver(Observer):
     """Observes the apply of `plan`.
 
-    `contradicted` maps each host that no longer matched the plan to the result that stopped it. `unshown` holds, by
-    host, a line for each change that the plan did not show. `answers` holds what
-    `vars_prompt` got, by the play's address and the variable.
+    Attributes:
+        contradicted: For each host that no longer matched the plan, the result that stopped it.
+        unshown: By host, a line for each change that the plan did not show.
+        answers: What `vars_prompt` got, by the play's address and the variable.
     """
 
     def __init__(self, plan: Plan, project: Project, options: ApplyOptions) -> None:
@@ -181,8 +146,10 @@ class ApplyObserver(Observer):
             self._unanswered.update({(host, task.address): task for host in hosts})
         if comparisons := self._preflight.rounds(task, rounds):
             return comparisons
-        rounds = self._stopped.rounds(self.unplanned.rounds(task, rounds))
-        rounds = rounds if _only_reads(task) else self._later_tasks.rounds(iterator, task, rounds)
+        rounds = self.unplanned.rounds(task, rounds)
+        rounds = self._stopped.rounds(rounds)
+        if not _only_reads(task):
+            rounds = self._later_tasks.rounds(iterator, task, rounds)
         return self.changed_variables.rounds(rounds)
 
     def skips(self, task: Task, host: str) -> bool:
@@ -259,7 +226,7 @@ class ApplyObserver(Observer):
             return None
         is_caused_by_playbook = are_caused_by_playbook(tracker.reads(volatile=False), source_of(task))
         if is_caused_by_playbook and not self._is_strict:
-            # The host goes on, but takes another way through the play than the plan did.
+            # The host continues, but takes another path through the play than the plan did.
             self.unplanned.stop_checking(host)
             return None
         false_condition = planned.condition if now.holds else now.condition
@@ -297,7 +264,7 @@ class ApplyObserver(Observer):
         self.unplanned.result_received(task, result)
         if result.includes:
             self.changed_variables.loading_began([result.host], task)
-        if not self._is_strict and self._fails_unforeseen(task, result):
+        if not self._is_strict and self._is_unplanned_failure(task, result):
             self.unplanned.block_failed(result.host, task, iterator.state(result.host))
         if not _only_reads(task):
             if _may_have_acted(task, result):
@@ -307,8 +274,10 @@ class ApplyObserver(Observer):
         planned = self.plan.hosts.get(result.host)
         # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.
         is_contradiction = result.halts and (planned is None or planned.status is HostStatus.PLANNED)
-        if is_contradiction and self.contradicted.setdefault(result.host, result) is not result:
-            self.stopped_in_always[result.host] = result
+        if is_contradiction:
+            first_contradiction = self.contradicted.setdefault(result.host, result)
+            if first_contradiction is not result:
+                self.stopped_in_always[result.host] = result
         self._stopped.result_received(result, is_contradiction=is_contradiction)
         if self.replacing is not None:
             self.replacing.result_received(task, result)
@@ -319,8 +288,8 @@ class ApplyObserver(Observer):
         self.watched.add(task, result)
         self._count_steps(task, result)
 
-    def _fails_unforeseen(self, task: Task, result: TaskResult) -> bool:
-        """Whether `result` takes its host out of a block, although the plan went on there."""
+    def _is_unplanned_failure(self, task: Task, result: TaskResult) -> bool:
+        """Whether `result` takes its host out of a block, although the plan continued there."""
         if not result.failed or result.ignored or result.halts or result.retried:
             return False
         failures = (step for step in self._approvals.host(result.host).steps if step.verdict is Verdict.FAILURE)
@@ -343,7 +312,7 @@ class ApplyObserver(Observer):
                 has_run = _is_failed_trigger(task, step) or any(resource.changes for resource in step.resources)
             if has_run:
                 self._done[result.host][stable_address(step.address)] += 1
-                if step.arguments is not None:  # `AppliedItem` leaves them out if the ledger already has the step
+                if step.arguments is not None:  # `AppliedItem` omits them if the ledger already has the step
                     self._items_run[result.host, step.address].add(step.item)
 
     def _is_change(self, task: Task, result: TaskResult, step: Step) -> bool:
@@ -351,7 +320,8 @@ class ApplyObserver(Observer):
         if any(resource.changes for resource in step.resources):
             return True
         has_failed = step.verdict is Verdict.FAILURE and not (step.ending.inert or result.halts)
-        if not (has_failed or (step.verdict is Verdict.ACTION and result.changed and not result.check_mode)):
+        has_acted = step.verdict is Verdict.ACTION and result.changed and not result.check_mode
+        if not (has_failed or has_acted):
             return False
         planned = self._approvals.own_steps(result.host, step.address, step.item)
         return not (_only_reads(task) or any(each.standing or each.harmless for each in planned))
@@ -408,7 +378,7 @@ class ApplyObserver(Observer):
                 continue
             planned = self._approvals.own_steps(result.host, step.address, step.item)
             if is_unplanned:  # nothing has checked the values that the plan has shown
-                planned = [each for each in planned if has_come_true(each, step)]
+                planned = [each for each in planned if has_planned_values(each, step)]
             name = step.name
             if result.name and step.address == task.address:
                 name = task.titled(result.name)
@@ -481,7 +451,7 @@ class ApplyObserver(Observer):
 
 
 def _is_performed_action(task: Task, result: TaskResult, step: Step) -> bool:
-    """Whether `step` is an action that its host has carried out. Check mode and `changed_when` only report a change."""
+    """Whether `step` is an action that has really run. Check mode and `changed_when` only report a change."""
     if step.verdict is not Verdict.ACTION or result.check_mode:
         return False
     if task.changed_when and step.address == task.address and traits_of(task.resolved_action).may_manage:
@@ -525,77 +495,3 @@ def _may_have_acted(task: Task, result: TaskResult) -> bool:
     if result.halts:  # the apply has stopped the task, but earlier items or calls may have run
         return any(step.replacement or any(call.changed for call in step.calls) for step in steps_of(result))
     return result.changed or result.failed or result.unreachable or (bool(task.changed_when) and not result.skipped)
-
-
-def has_come_true(planned: Step, done: Step) -> bool:
-    """Whether the resources of `done` have all the values that `planned` has shown for them."""
-    results = {each.id: each.after or {} for each in done.resources}
-    for resource in planned.resources:
-        if resource.id not in results:
-            continue
-        for name, value in (resource.after or {}).items():
-            if name not in resource.unknown and results[resource.id].get(name) != value:
-                return False
-    return True
-
-
-def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
-    """Yield a plan's line, such as `~ path /etc/motd`, for each change of `done` that none of `planned` has shown.
-
-    Such a change is allowed: the plan has said that the step is undecided, or is checked again. But nobody has read it,
-    so the apply's summary names it. An example is a `copy` whose `when` tests the output of an earlier command.
-    """
-    if any(step.replacement and step.replacement.sure for step in planned):  # the plan has shown a replacement
-        return
-    if done.transfer is not None:
-        if done.verdict is not Verdict.FAILURE:
-            yield from _unlisted(done.transfer, planned[0].transfer if planned else None, is_private=done.private)
-        return
-    announced = [step for step in planned if not step.is_expected_idle]
-    if any(step.verdict is Verdict.ACTION for step in announced):  # "it runs" covers whatever it does
-        return
-    changed = [each for each in done.resources if each.changes]
-    shown = _shown_as_changing(announced, {each.id for each in changed if each.change is Change.REMOVE})
-    written = [path for each in changed if each.id in shown for path in each.writes]
-    trees = tuple(path for path in written if path.endswith("/"))
-    parents = set[str]()
-    if len(changed) > len(shown):
-        for path in map(PurePosixPath, written):
-            parents.update(map(str, (path, *path.parents)))
-    for resource in changed:
-        may_have_new_id = resource.endpoint and shown  # the id of a new cloud resource is known only now
-        # The parents of what the plan has shown come with it, and so do the files of an archive.
-        comes_along = resource.implied and (resource.id.identity in parents or resource.id.identity.startswith(trees))
-        if resource.id not in shown and not may_have_new_id and not comes_along:
-            identity = HIDDEN if done.private else resource.id.without_digest
-            yield f"{_SIGNS.get(resource.change, '~')} {kind_name(*resource.id)} {identity}"
-    if not changed and not shown and not any(map(_is_announced, planned)):
-        yield f"! {short_name(done.action)}"  # an action without resources, such as a command
-
-
-def _unlisted(done: Transfer, planned: Transfer | None, *, is_private: bool) -> Iterator[str]:
-    """Yield a line for each path that rsync has deleted beyond its `planned` list, and one for all that it has sent."""
-    for name in unlisted_deletions(done, planned):
-        yield f"- path {HIDDEN if is_private else PurePosixPath(done.dest, name)}"
-    if sent := unlisted_files(done, planned):
-        yield f"~ {pluralize(len(sent), 'file')} sent to {HIDDEN if is_private else done.dest}"
-
-
-def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:
-    """Return the resources for which the planned `steps` show a change, whether certain or only expected.
-
-    `removed` are those that the apply has removed. If the plan showed one as staying, its `?` does not cover that.
-    """
-    shown: set[ResourceId] = set()
-    for step in steps:
-        if step.verdict is Verdict.NONE and not step.settled:  # it is listed with `?`
-            shown.update(each.id for each in step.resources if each.after is None or each.id not in removed)
-        shown.update(resource.id for resource in step.outlook.preview if resource.changes)
-        shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
-        shown.update(resource.id for resource in step.resources if "content" in resource.unknown)
-    return shown
-
-
-def _is_announced(step: Step) -> bool:
-    """Whether the plan has said that the action of `step` runs, or that it changes nothing whatever it reports."""
-    return step.harmless or step.verdict is Verdict.READ or step.outlook.expected is Expectation.RUNS

@@ -1,4 +1,8 @@
-"""Make the lookups that an apply may outdate once before its first task. See `plan.snapshot.observations`."""
+"""Before the first task of an apply, evaluate the lookups whose results the apply itself may change.
+
+Each result is a *baseline*. If the lookup later returns something else, the apply has caused that. See
+`plan.snapshot.observations`.
+"""
 
 from __future__ import annotations
 

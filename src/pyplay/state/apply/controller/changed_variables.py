@@ -53,7 +53,7 @@ class ChangedVariables:
         self._unplanned = unplanned
         self._batch: Batch | None = None
         self._may_have_written = False  # whether a task has acted on the controller
-        self._is_due = False  # whether the files must be looked at again
+        self._must_check_files = False  # whether the files may have changed since `update`
         self._before_refresh: dict[str, Any] | None = None
         self._refreshes = 0
         self.awaited_sources: Sequence[str] = ()
@@ -66,19 +66,19 @@ class ChangedVariables:
     def batch_made(self, batch: Batch) -> None:
         """Note the next `batch`, whose play may have other files."""
         if self._batch is None or batch.play is not self._batch.play or batch.play.vars_files:
-            self._is_due = self._may_have_written
+            self._must_check_files = self._may_have_written
         self._batch = batch
 
     def task_acted(self, task: Task, result: TaskResult) -> None:
         """Note that `task` may have changed something."""
         action = traits_of(task.resolved_action)
         if action.writes_here or any((step.scope or result.host) == CONTROLLER for step in steps_of(result)):
-            self._is_due = self._may_have_written = True
+            self._must_check_files = self._may_have_written = True
 
     def refresh_began(self) -> None:
         """Note that the inventory is about to be read again, after a task that may have changed it."""
         self.update()
-        self._before_refresh = self._hosts()
+        self._before_refresh = self._inventory_contents()
         self._refreshes += 1
         self.loading_began(self._before_refresh)
 
@@ -99,7 +99,8 @@ class ChangedVariables:
         for work in rounds:
             if others := tuple(host for host in work.hosts if host not in self._stops):
                 split.append(replace(work, hosts=others))
-            for host in (host for host in work.hosts if host not in others):
+            stopping = [host for host in work.hosts if host not in others]
+            for host in stopping:
                 split.append(ComparisonRound(work.task_id, (host,), work.position, found=tuple(self._stops.pop(host))))
                 self._stopped.add(host)
         return split
@@ -112,38 +113,51 @@ class ChangedVariables:
         """Report what has changed since the last call."""
         if self._before_refresh is not None:
             before, self._before_refresh = self._before_refresh, None
-            now = self._hosts()
-            for host in now:
-                if now[host] != before.get(host, now[host]):
-                    self._unplanned.stop_checking(host)
-            if now != before:
-                self._unplanned.add_variables(now, ("groups", "hostvars"))
-            if self._refreshes >= sum(map(refreshes_inventory, self._project.loader.tasks.values())):
-                unread = (each for each in self.awaited_sources if not self._project.inventory.parsed.get(each))
-                self._stop(now, [f"the playbook has not generated the inventory source {each}" for each in unread])
-        if (replay := self._replay) is None:
+            self._check_inventory(before)
+        if self._replay is None:
             return
         if self._loading:
-            self._stop(self._loading, disputed_lines(replay.changed))
-            if not self._is_strict and replay.has_read_new_content():  # as after the upgrade of a role
-                for host, includes in self._loading.items():
-                    self._unplanned.allow(host, includes)
-            self._loading = {}
-        if self._is_due and self._batch is not None:
-            self._is_due = False
-            names: set[str] = set()
-            for path, owner in self._paths(self._batch):
-                if (planned := replay.planned_content(path)) is not None:
-                    names.update(self._names_in(path, planned), self._names_in(path, None))
-                elif path in replay.changed:
-                    self._stop(self._hosts_of(owner) if owner else self._batch.hosts, disputed_lines([path]))
-            for path, hosts in self._sources(self._batch):  # a host that stopped after its drain would stay drained
-                if replay.planned_content(path) is None and path in replay.changed:
-                    self._stop(hosts, disputed_lines([path]))
-            if names:
-                self._unplanned.add_variables({*self._project.inventory.hosts, *self._batch.hosts}, names)
+            self._check_loaded_files(self._replay)
+        if self._must_check_files and self._batch is not None:
+            self._must_check_files = False
+            self._check_files_of(self._batch, self._replay)
 
-    def _hosts(self) -> dict[str, Any]:
+    def _check_inventory(self, before: dict[str, Any]) -> None:
+        """Compare the refreshed inventory with the one from `before`."""
+        now = self._inventory_contents()
+        for host in now:
+            if host in before and now[host] != before[host]:
+                self._unplanned.stop_checking(host)
+        if now != before:
+            self._unplanned.add_variables(now, ("groups", "hostvars"))
+        was_last_refresh = self._refreshes >= sum(map(refreshes_inventory, self._project.loader.tasks.values()))
+        if was_last_refresh:
+            unread = (each for each in self.awaited_sources if not self._project.inventory.parsed.get(each))
+            self._stop(now, [f"the playbook has not generated the inventory source {each}" for each in unread])
+
+    def _check_loaded_files(self, replay: Replay) -> None:
+        """Check the files that the controller has read since `loading_began`."""
+        self._stop(self._loading, disputed_lines(replay.changed))
+        if not self._is_strict and replay.has_read_new_content():  # as after the upgrade of a role
+            for host, includes in self._loading.items():
+                self._unplanned.allow(host, includes)
+        self._loading = {}
+
+    def _check_files_of(self, batch: Batch, replay: Replay) -> None:
+        """Check the files of variables that `batch` reads, and the files that its tasks will send."""
+        names: set[str] = set()
+        for path, owner in self._variable_files(batch):
+            if (planned := replay.planned_content(path)) is not None:  # the apply has rewritten it
+                names.update(self._names_in(path, planned), self._names_in(path, None))
+            elif path in replay.changed:
+                self._stop(self._hosts_of(owner) if owner else batch.hosts, disputed_lines([path]))
+        for path, hosts in self._source_files(batch):  # a host that stopped after its drain would stay drained
+            if replay.planned_content(path) is None and path in replay.changed:
+                self._stop(hosts, disputed_lines([path]))
+        if names:
+            self._unplanned.add_variables({*self._project.inventory.hosts, *batch.hosts}, names)
+
+    def _inventory_contents(self) -> dict[str, Any]:
         """Return all that the inventory says about each host."""
         inventory = self._project.inventory
         return {
@@ -159,7 +173,7 @@ class ChangedVariables:
             if name in names or any(group.name in names for group in inventory.groups_of(host)):
                 yield name
 
-    def _paths(self, batch: Batch) -> Iterator[tuple[str, str]]:
+    def _variable_files(self, batch: Batch) -> Iterator[tuple[str, str]]:
         """Yield each file of variables, with its name in `host_vars` or `group_vars`. That is "" for `vars_files`."""
         if batch.vars_files is not None:
             yield from ((inputs.abspath(path), "") for path in batch.vars_files.paths)
@@ -169,7 +183,7 @@ class ChangedVariables:
                     paths = (Path(directory, name) for name in names)
                     yield from ((str(path), path.relative_to(top).parts[0]) for path in paths)
 
-    def _sources(self, batch: Batch) -> Iterator[tuple[str, list[str]]]:
+    def _source_files(self, batch: Batch) -> Iterator[tuple[str, list[str]]]:
         """If the play of `batch` may drain hosts, yield each file that its planned tasks send, with their hosts."""
         play = batch.play
         if not (play.serial or play.post_tasks):
@@ -177,20 +191,22 @@ class ChangedVariables:
         tasks = {task.address: task for task in self._project.loader.tasks.values() if task.play_id == play.id}
         hosts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)  # by task and source
         for host in batch.hosts:
-            for step in self._plan.hosts[host].steps if host in self._plan.hosts else ():
+            if host not in self._plan.hosts:
+                continue
+            for step in self._plan.hosts[host].steps:
                 args = step.arguments or {}
                 sends = "src" in traits_of(step.action).local_file and not read_boolean(args.get("remote_src"))
                 if sends and step.address in tasks and isinstance(source := args.get("src"), str):
                     hosts[step.address, source].append(host)
-        for (address, source), of_source in hosts.items():
+        for (address, source), source_hosts in hosts.items():
             task = tasks[address]
-            with suppress(AuthorError):  # the task reports that in its turn
+            with suppress(AuthorError):  # the task itself reports that later
                 found = find_file(search_path(play, task), play.basedir, subdirectory(task), source)
                 if found and inputs.is_dir(found):
                     for directory, _, names in inputs.walk(found):
-                        yield from ((str(Path(directory, name)), of_source) for name in names)
+                        yield from ((str(Path(directory, name)), source_hosts) for name in names)
                 elif found:
-                    yield found, of_source
+                    yield found, source_hosts
 
     def _names_in(self, path: str, content: bytes | None) -> list[str]:
         """Return the variables in `content`, or else in the file `path`. The run itself reports a broken file."""

@@ -64,8 +64,8 @@ class SavedPlan(ApplyFeature):
         self._release_if_unchanged()
 
     def tasks_ended(self) -> None:
-        is_carried_out = self.apply.code == 0 and self.apply.plan.has_work  # its removals are still to come
-        if not is_carried_out:
+        has_succeeded = self.apply.code == 0 and self.apply.plan.has_work  # its removals are still to come
+        if not has_succeeded:
             self._release_if_unchanged()
 
     def _release_if_unchanged(self) -> None:

@@ -1,4 +1,4 @@
-"""The lines about observed files in the summary of an apply."""
+"""Summarize the files that changed during an apply without a task reporting it. See the package `observe`."""
 
 from __future__ import annotations
 

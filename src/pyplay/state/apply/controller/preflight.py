@@ -1,11 +1,11 @@
-"""Before a host's first task in an apply, have it compared with what the plan saw. A difference stops it untouched.
+"""Compare each host with the plan before its first task in an apply, and stop it unchanged if it differs.
 
 Each task checks its own resources, too, but by then the host would be half changed. This module runs in the controller
 and decides what is compared when. Workers make the comparison in `comparison_run`.
 
-What the apply itself has changed must not count as a difference. Say that web1 and web2 run one after the other under
-`serial`, and both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is left out. To
-make up for that, web2's resources on the load balancer are also compared earlier, before web1 begins.
+What the apply itself has changed must not count as a difference. For example, web1 and web2 run one after the other
+under `serial`, and both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is
+excluded. Instead, web2's resources on the load balancer are also compared earlier, before web1 begins.
 
 Likewise, web1's restart may make web2 the leader of their cluster. So the reads of web2 that other hosts may affect are
 repeated before web1 begins. If they still match the plan then, a later difference is the apply's own work.
@@ -64,7 +64,9 @@ class Preflight:
         self._machine_ids = _machine_ids(plan)
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting: dict[str, set[str]] = {}
-        identified = plan.ledger.machines.keys() - {CONTROLLER} if plan.ledger and options.is_saved else set[str]()
+        identified = set[str]()  # the machines whose identity a saved plan must check
+        if plan.ledger and options.is_saved:
+            identified = plan.ledger.machines.keys() - {CONTROLLER}
         for name, host in planned_hosts(plan):
             probed = (step for step in host.steps if _is_probed(step) or (step.scope or name) in identified)
             self._waiting[name] = {step.scope or name for step in probed}
@@ -157,7 +159,7 @@ class Preflight:
             for machine, effects in effects_by_machine.items()
             if not (effects and effects.task_with_mark(OPAQUE))
         )
-        # These two ids stand for steps of `synchronize`, which have no resources to leave out (see `transfers`).
+        # These two ids stand for steps of `synchronize`, which have no resources to exclude (see `transfers`).
         left_out = {(machine, ALL_TRANSFERS) for machine, effects in effects_by_machine.items() if effects}
         if self._has_begun:
             left_out.add((host, BUILT_TRANSFERS))
@@ -169,12 +171,10 @@ class Preflight:
                 # A bad release may have left a service in a crash loop, so that each reading finds another state.
                 may_crash = self._is_rollback and resource.id.kind == "service"
                 is_made_here = machine == CONTROLLER and _is_made_by_apply(resource)
-                if (
-                    is_made_here
-                    or may_crash
-                    or (scope, resource.id) in self._handled
-                    or (effects and effects.may_affect(resource))
-                ):
+                is_changed_by_apply = (scope, resource.id) in self._handled or (
+                    effects and effects.may_affect(resource)
+                )
+                if is_made_here or may_crash or is_changed_by_apply:
                     left_out.add((machine, resource.id))
         return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out), self._has_begun)
 
@@ -183,12 +183,12 @@ class Preflight:
         if task is not self._task:
             return None
         return [
-            ComparisonRound(task.id, (host,), work.position, found=self._lines_of(host))
+            ComparisonRound(task.id, (host,), work.position, found=self._mismatch_lines(host))
             for work in rounds
             for host in work.hosts
         ]
 
-    def _lines_of(self, host: str) -> tuple[str, ...]:
+    def _mismatch_lines(self, host: str) -> tuple[str, ...]:
         mismatches = list(self._mismatches[host])
         lines = tuple(line for mismatch in mismatches[:_MAX_SHOWN] for line in mismatch)
         if len(mismatches) > _MAX_SHOWN:
@@ -235,8 +235,8 @@ def _stop_after_facts(iterator: PlayIterator, stop: Task, hosts: Sequence[str]) 
     for host in hosts:
         after, task = iterator.peek(host)
         routes[host] = (1,)
-        is_put_first = len(iterator.state(host).frames) > 1  # by `gather_facts`, and not among the play's tasks
-        if task is not None and is_put_first and traits_of(task.resolved_action).gathers_facts:
+        is_implicit_gathering = len(iterator.state(host).frames) > 1  # added by `gather_facts`
+        if task is not None and is_implicit_gathering and traits_of(task.resolved_action).gathers_facts:
             iterator.commit(host, after)
             gathering = task
             routes[host] = (0, 1)

@@ -1,8 +1,8 @@
-"""The state of a running apply, and the interface through which features attach to it.
+"""The state of a running apply (`ApplyProgress`), and the interface through which features attach to it.
 
-That state says where each host has failed, because a prune may fix a failure that comes after all tasks.
+`Failures` records where each host failed, because a prune may fix a failure that comes after all tasks.
 
-Say that `gzip.conf` is renamed to `compress.conf`. Until the prune, the host has both, and the handler's `nginx -t`
+For example, `gzip.conf` is renamed to `compress.conf`. Until the prune, the host has both, and the handler's `nginx -t`
 refuses that. If a failed handler always stopped the prune, no apply could ever succeed.
 """
 
@@ -53,24 +53,24 @@ class NewRevision(NamedTuple):
 
 
 class ApplyProgress(RunProgress):
-    """How far an apply has come. As an observer, it passes each event on to `pending`, and that to `observer`.
+    """The state of an apply. As an observer, it forwards each event to `pending`, which forwards it to `observer`.
 
     It also tells the history which hosts have begun and finished. A regular run does that in `resume.journal`.
 
     Attributes:
         is_partial: Whether the apply has an option such as `--tags`.
         code: The exit code so far. Features may change it.
-        unfinished: The hosts that have failed, or have not come to their end.
-        succeeded: The planned hosts that have come through all their tasks.
+        unfinished: The hosts that failed, or did not reach their last task.
+        succeeded: The planned hosts that completed all their tasks.
         retried: The hosts whose failed handlers run again after the prune.
         has_run_all_tasks: Whether nothing has failed, except for the handlers of the `retried` hosts.
         removed: The removals that have been made, once the feature `Removals` has ended.
-        edits: The `RemovalRecorder.edits` of those.
-        scans: The scans that were made before those.
+        edits: The `RemovalRecorder.edits` of the removals.
+        scans: The scans of the hosts that were made before the removals.
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
         source: Where the apply's revision comes from. None if it stores none.
         unreverted: In a rollback, the hosts that have missed a revert.
-        working: The hosts of the plan that are not skipped. In a rollback, only those that it returns.
+        working: The hosts of the plan that are not skipped. In a rollback, only those that it rolls back.
         revert_hint: The line of the summary that suggests a rollback or an undo, if any.
     """
 
@@ -134,12 +134,12 @@ class ApplyProgress(RunProgress):
         """After the scheduler's run, record the hosts that it has left unfinished."""
         yield context
         self.working.update(set(self.plan.skipped_hosts).intersection(context.failed_hosts.hosts))
-        checked = set(self.plan.skipped_hosts) - self.working
-        self.unfinished = set(unfinished_hosts(self, context)) - checked
+        only_compared = set(self.plan.skipped_hosts) - self.working
+        self.unfinished = set(unfinished_hosts(self, context)) - only_compared
         finished = self.working - self.unfinished
         self.succeeded = [host for host, _ in planned_hosts(self.plan) if host in finished]
         if self.history is not None:
-            self.history.attempts.finish(checked)
+            self.history.attempts.finish(only_compared)
             self.history.concluded(self.unfinished)
 
     def handlers_succeeded(self, hosts: Collection[str]) -> None:

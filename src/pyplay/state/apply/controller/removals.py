@@ -1,7 +1,7 @@
 """The removals of an apply: first the resources that it has replaced, and then the orphans.
 
 Removals come last, and only after tasks that have succeeded, so that a failed apply leaves the old resources in place.
-If only the last handlers have failed, a prune goes ahead and runs them again (see `progress`). A rolling play
+If only the last handlers have failed, a prune still starts, and runs them again (see `progress`). A rolling play
 prunes some orphans in each host's own batch, while it is drained. `removal.rolling_prune` has chosen them.
 If anything is not as planned, they are left to the prune after all plays.
 """
@@ -19,8 +19,8 @@ from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.run import amend
 from pyplay.ledger.model import Transaction
 from pyplay.scheduler.forwarding import ForwardingObserver
-from pyplay.state.apply.controller.apply_observer import ApplyObserver, ReplacementProgress
 from pyplay.state.apply.controller.progress import ApplyFeature, ApplyProgress
+from pyplay.state.apply.controller.replacement_progress import ReplacementProgress
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.removal.api import (
@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.state.apply.controller.apply_observer import ApplyObserver
     from pyplay.state.apply.controller.progress import ApplyProgress
     from pyplay.state.plan.model.removals import Removal
     from pyplay.state.plan.model.steps import Plan
@@ -59,7 +60,8 @@ class Removals(ApplyFeature):
 
     def end(self) -> None:
         """Remove the replaced resources, and then the remaining orphans."""
-        apply, replacer = self.apply, self._new_remover()
+        apply = self.apply
+        replacer = self._new_remover()
         if any(apply.plan.replacements):
             apply.code = _remove_old_resources(replacer, apply.observer, self.recording, code=apply.code)
         apply.code = prune(self._pruner, apply.playbooks, self.recording, apply.plan.orphans, _outcome_of_tasks(apply))
@@ -92,7 +94,7 @@ def hosts_to_retry(apply: ApplyProgress) -> Collection[str]:
         return ()
     if not failed <= _pruned_hosts(apply.plan):  # a failed host has nothing to prune, so no orphan is the cause
         return ()
-    if _replaced_later(apply.plan):  # `create_before_destroy` asks for an apply without any failure
+    if _replaced_later(apply.plan):  # `create_before_destroy` requires an apply without any failure
         return ()
     # A failed host has also missed a planned change of a task, or cannot be expected to answer any more.
     for host in failed:
@@ -190,13 +192,15 @@ class BatchPrune(ForwardingObserver):
         batch = self._progress.batch
         # Under the strategy `free`, other hosts may be in the middle of a task.
         if self._removals and batch and task is batch.play.flush_points[1] and set(hosts).issuperset(batch.live):
-            has_trouble = (
-                self._remover.reporter.code or self._progress.observer.contradicted or batch.context.failed_hosts.hosts
-            )
-            ready = () if has_trouble else (host for host in hosts if self._has_applied_all(batch, host))
-            if removals := [removal for host in ready for removal in self._removals[batch.play.address, host]]:
-                self._prune(batch, removals)
+            self._prune_unless_failed(batch, hosts)
         super().meta_reached(iterator, task, hosts, handlers)
+
+    def _prune_unless_failed(self, batch: Batch, hosts: Sequence[str]) -> None:
+        if self._remover.reporter.code or self._progress.observer.contradicted or batch.context.failed_hosts.hosts:
+            return
+        ready = (host for host in hosts if self._has_applied_all(batch, host))
+        if removals := [removal for host in ready for removal in self._removals[batch.play.address, host]]:
+            self._prune(batch, removals)
 
     def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
         """Continue a rollout after a handler that needs what was pruned. The play's own checks decide on the host."""
@@ -217,8 +221,9 @@ class BatchPrune(ForwardingObserver):
 
     def _prune(self, batch: Batch, planned: Sequence[Removal]) -> None:
         def expect(removals: Sequence[Removal]) -> None:
-            for host, _play, name in (handler for removal in removals for handler in removal.notifications.handlers):
-                self._progress.observer.expect_handlers(host, batch.handlers.find(name))
+            for removal in removals:
+                for host, _play, name in removal.notifications.handlers:
+                    self._progress.observer.expect_handlers(host, batch.handlers.find(name))
             self._progress.observer.note_removals()
 
         prune_batch(self._remover, self._recording, batch, planned, pending=self._progress.pending, before=expect)

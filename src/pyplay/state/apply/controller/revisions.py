@@ -1,4 +1,8 @@
-"""An apply stores its revision, so that a rollback can return to it. A rollback also makes its reverts."""
+"""The features of an apply that concern rollbacks.
+
+`Revisions` stores the revision of each apply, so that a rollback can restore it. A rollback is itself an apply, of the
+old revision. In it, `RollbackRemovals` reverts what the newer revisions added.
+"""
 
 from __future__ import annotations
 
@@ -150,11 +154,12 @@ class _BatchReverts(BatchPrune):
         self._observer.meta_reached(iterator, task, hosts, handlers)
         batch = self._progress.batch
         if batch and task in batch.play.flush_points:
+            # The last slot that is due after `pre_tasks`, after `tasks`, and after `post_tasks`.
             latest = (EARLY, LATE - 1, LATE)[batch.play.flush_points.index(task)]
             self._revert(batch, hosts, lambda slot: slot.position <= latest)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        if batch := self._progress.batch:  # the task may be sent to its hosts in turns, but none has it yet
+        if batch := self._progress.batch:  # the task may be sent to a few hosts at a time, but none has it yet
             self._revert(batch, list(batch.live), lambda slot: slot.task == task.address)
         return self._observer.rounds(iterator, task, rounds)
 

@@ -119,8 +119,10 @@ def _conclude_history(apply: ApplyProgress) -> None:
 
 def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[ApplyFeature]:
     """Connect the ledger's recorder and the `FEATURES` to `apply`, and return the features after they have begun."""
-    removals = RollbackRemovals if isinstance(apply.source, Reverts) else Removals
-    attached = [(removals if feature is Removals else feature)(apply, recording) for feature in FEATURES]
+    feature_types = list(FEATURES)
+    if isinstance(apply.source, Reverts):
+        feature_types[feature_types.index(Removals)] = RollbackRemovals
+    attached = [feature_type(apply, recording) for feature_type in feature_types]
     apply.observer.changed_variables.awaited_sources = recording.awaited_sources
     recorder = recording.recorder
     recorder.result_listeners = [feature.result_received for feature in attached]
@@ -194,7 +196,7 @@ def _run_playbooks(apply: ApplyProgress, options: ApplyOptions, recording: Recor
 
 
 def _end_pending_work(apply: ApplyProgress) -> None:
-    """Decide which hosts have come through their tasks, and save the work that stays pending."""
+    """Decide which hosts have completed their tasks, and save the work that stays pending."""
     apply.retried = hosts_to_retry(apply)
     apply.has_run_all_tasks = apply.code == 0 or bool(apply.retried)
     # A handler that includes tasks is pending until they have all run, which is certain only after a success.

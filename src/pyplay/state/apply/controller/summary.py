@@ -63,7 +63,7 @@ def _drained_lines(recording: Recording | None) -> Iterator[str]:
 
 def _summary_lines(observer: ApplyObserver, code: int) -> Iterator[str]:
     """Yield the summary: what was not applied or not planned, and the counts."""
-    # Whether the counts are the whole truth. They are not if a task was cut off, and so may have done some work.
+    # The counts are incomplete if a task was interrupted, since it may have done some work.
     is_complete = True
     hosts_by_tasks: dict[str, list[str]] = {}
     for host, planned in observer.plan.hosts.items():

@@ -1,4 +1,4 @@
-"""Know when tasks overlap on a host. A file that changes during that time is attributed to none of them."""
+"""Detect when tasks overlap on a host. A file that changes during that time is attributed to none of them."""
 
 from __future__ import annotations
 

@@ -2,50 +2,37 @@
 
 The result's `files` are for the output and the history, and its attachments for the ledger and the summary. Nothing
 here alters the task's status, its registered result or its notifications.
-
-`remote.file_watch` describes a host's report on the files that changed during a call.
-
-A `script` runs outside the Runner, so one call begins its watch and one ends it.
-A script must run as it would without the watch, also on a host that has no Python. So no error here fails its task.
 """
 
 from __future__ import annotations
 
-import asyncio
-import json
-import os
-from contextlib import asynccontextmanager, nullcontext, suppress
+from contextlib import nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, cast
+from typing import TYPE_CHECKING, Literal, NamedTuple, cast
 
-from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import PyplayError
-from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.claims import Report
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, Observation
-from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.ledger.resources.kept import without_text
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.state.apply.observe.overlaps import Overlaps, may_meet_other_hosts
 from pyplay.state.apply.observe.private_names import name_mask, without_hidden
-from pyplay.state.calls.examine import Terms, examine
-from pyplay.state.calls.protocol import observing_call
+from pyplay.state.apply.observe.script_watch import watching_script
+from pyplay.state.apply.observe.watch_report import ChangedFile, WatchReport, parse_report
 from pyplay.state.calls.secrecy import holds_secret
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.recording.worker.attachments import Attachments, LedgerNotes
 from pyplay.state.recording.worker.claim_metadata import naming_fields
-from pyplay.state.recording.worker.claiming import Claimant, machine_behind
+from pyplay.state.recording.worker.claiming import Claimant
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.contract.messages import FileChange
 from pyplay.tasks.file_watch import FileWatch
-from pyplay.tasks.hand_over import LINUX
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator, Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.base.source.shapes import Result
     from pyplay.ledger.resources.model import Attributes, Resource
@@ -57,18 +44,9 @@ if TYPE_CHECKING:
 
 
 _MAX_DIFF_SIZE = 1 << 17  # if `max_diff_size` is larger or unlimited
-_MAX_FILES = 40_000  # all entries of two scans
-_DATABASES = (Observation.PACKAGE_DATABASE, Observation.ACCOUNT_DATABASE)
-_LIMITS = {
-    "entries": "the watched directories have more than 20,000 entries or 40 levels, so changed files are missed",
-    "bytes": "the watched files are too large, so some changes have no diff and cannot be restored",
-    "report": "a task changed too many files to list them",
-}
-_INVALID = "the host's report of changed files is invalid, so the files are not listed"
-_END_SECONDS = 15  # the script may have rebooted the host, or changed its network
 
 
-class _Seen(NamedTuple):
+class _ItemFiles(NamedTuple):
     """The `files` that changed during one attempt of the item of `recorder`.
 
     Attributes:
@@ -90,7 +68,7 @@ class TaskWatch:
         self._overlaps = overlaps
         self._reports_files = reports_files
         self.is_parallel = False
-        self._seen: list[_Seen] = []
+        self._seen: list[_ItemFiles] = []
         self._unattributed: dict[tuple[str, str], None] = {}  # by host and path
         self._limits: dict[tuple[str, str], None] = {}  # by host and text
         self._database: Observation | None = None
@@ -129,16 +107,16 @@ class TaskWatch:
             self._overlaps.note_job(item.target, answer, background.seconds if background else None)
         if watch is not None and watch.reports:
             has_overlapped = self.is_parallel or (running is not None and running.has_overlapped)
-            await self._note(recorder, watch, call, answer, has_overlapped=has_overlapped)
+            await self._note_reports(recorder, watch, call, answer, has_overlapped=has_overlapped)
         if failure is not None:
             raise failure
         return answer
 
-    async def _note(
+    async def _note_reports(
         self, recorder: ItemRecorder, watch: FileWatch, call: ActionCall, answer: Result, *, has_overlapped: bool
     ) -> None:
         item = recorder.item
-        answers: list[Answer] = list(map(answer_of, watch.reports))
+        answers: list[WatchReport] = list(map(parse_report, watch.reports))
         watch.reports.clear()
         self._limits |= {(item.target, each.limit): None for each in answers if each.limit}
         self._database = self._database or next((each.database for each in answers if each.database), None)
@@ -175,7 +153,7 @@ class TaskWatch:
             others = (file for file in files if file.resource.id.identity != only_file)
             self._unattributed |= {(item.target, file.shown_path): None for file in others}
             files = [file for file in files if file.resource.id.identity == only_file]
-        self._seen.append(_Seen(recorder, claimant, files, only_file, has_own_diff=bool(answer.get("diff"))))
+        self._seen.append(_ItemFiles(recorder, claimant, files, only_file, has_own_diff=bool(answer.get("diff"))))
 
     def added_to(self, result: TaskResult, ledger_view: LedgerView | None) -> TaskResult:
         """Return the task's `result` with what has been seen."""
@@ -196,7 +174,7 @@ class TaskWatch:
             attachments = attachments._replace(notes=notes._replace(observed=tuple(reports), machines=machines))
         return replace(result, files=tuple(_shown(self._seen, is_secret=is_secret)), attachments=attachments)
 
-    def _reports(self, seen: _Seen, ledger_view: LedgerView, *, is_secret: bool) -> Iterator[Report]:
+    def _reports(self, seen: _ItemFiles, ledger_view: LedgerView, *, is_secret: bool) -> Iterator[Report]:
         """Yield the reports of the files in `seen`, except for those that the item has reported as its resources."""
         item, claimant = seen.recorder.item, seen.claimant
         task, machine, key = item.task, claimant.machine, claimant.key()
@@ -223,10 +201,14 @@ class TaskWatch:
                 continue
             is_whole_effect = path == seen.only_file
             observation = Observation.WHOLE_EFFECT if is_whole_effect else self._database or Observation.OTHER_EFFECTS
-            secret = ["content", *((SECRET_TEXT, "target") if is_secret else ())]
             is_rule = is_whole_effect and controls_access(resource.id)  # as the module `sudoers` writes it
-            secret += [PLAIN_TEXT] if (is_public_text or is_rule) and shows_diff else []
-            secret += [IDENTITY] if shown_path != path or holds_secret(path, secrets) else []
+            secret = ["content"]  # the attributes to encrypt, and markers for what may be shown
+            if is_secret:
+                secret += [SECRET_TEXT, "target"]
+            if (is_public_text or is_rule) and shows_diff:
+                secret.append(PLAIN_TEXT)
+            if shown_path != path or holds_secret(path, secrets):
+                secret.append(IDENTITY)
             # No undo restores the files of a task that has changed a database, so their content is not saved.
             kept = resource.kept if is_whole_effect or not self._database else dict[str, object]()
             if item.outcome.private:
@@ -235,7 +217,7 @@ class TaskWatch:
             yield Report(key=Key(machine, "path", path), claim=claim, resource=marked, observation=observation)
 
 
-def _shown(all_seen: Iterable[_Seen], *, is_secret: bool) -> Iterator[FileChange]:
+def _shown(all_seen: Iterable[_ItemFiles], *, is_secret: bool) -> Iterator[FileChange]:
     """Yield one change for each file, from its state before the task's first item to that after its last."""
     by_file: dict[tuple[str, str], list[ChangedFile]] = {}
     for seen in all_seen:
@@ -249,11 +231,16 @@ def _shown(all_seen: Iterable[_Seen], *, is_secret: bool) -> Iterator[FileChange
         if before == after and not any(map(_has_unread_content, (first.resource, last.resource))):
             continue
         diff = None
-        if first.texts and last.texts and first.texts[0] != last.texts[1]:
-            diff = {"before": first.texts[0], "after": last.texts[1], "before_header": path, "after_header": path}
+        if first.texts and last.texts:
+            old_text, _ = first.texts
+            _, new_text = last.texts
+            if old_text != new_text:
+                diff = {"before": old_text, "after": new_text, "before_header": path, "after_header": path}
         change: Literal["created", "changed", "deleted"] = "changed"
-        if before is None or after is None:
-            change = "deleted" if after is None else "created"
+        if after is None:
+            change = "deleted"
+        elif before is None:
+            change = "created"
         detail = "" if is_secret else _detail(before, after)
         yield FileChange(host=host, path=path, change=change, detail=detail, diff=diff, is_secret=is_secret)
 
@@ -271,95 +258,3 @@ def _detail(before: Attributes | None, after: Attributes | None) -> str:
     names = [name for name in ("type", "owner", "group", "mode") if before.get(name) != after.get(name)]
     changes = [f"{name} {before[name]} -> {after[name]}" for name in names if name in before and name in after]
     return f"({', '.join(changes)})" if changes else ""
-
-
-class ChangedFile(NamedTuple):
-    """A resource of the kind `path`, and whether a diff may show it. If one was asked for, `texts` are its sides."""
-
-    resource: Resource
-    shown_path: str
-    is_public_text: bool
-    texts: tuple[str, str] | None
-
-
-class Answer(NamedTuple):
-    """The report on one call. `database` is one that the call has changed. `limit` says why it is incomplete."""
-
-    files: tuple[ChangedFile, ...] = ()
-    database: Observation | None = None
-    limit: str = ""
-
-
-def answer_of(data: bytes) -> Answer:
-    """Return the report in `data`. An invalid one has only a `limit`, since it must not fail the task."""
-    try:
-        report: Any = json.loads(data)
-        if not (is_map(report) and is_list(report.get("resources")) and is_list(report.get("databases"))):
-            return Answer(limit=_INVALID)
-        files = tuple(map(_changed_file, report["resources"][:_MAX_FILES]))
-    except ValueError, RecursionError, BadResourceError:
-        return Answer(limit=_INVALID)
-    database = next((each for each in _DATABASES if each in report["databases"]), None)
-    return Answer(files, database, _LIMITS.get(str(report.get("limit")), ""))
-
-
-def _changed_file(fields: Any) -> ChangedFile:
-    if not is_map(fields):
-        raise BadResourceError("a changed file must be a mapping")
-    [resource] = resources_of([{key: fields.get(key) for key in ("kind", "id", "change", "before", "after", "kept")}])
-    path = resource.id.identity
-    if resource.id.kind != "path" or not path.startswith("/") or not resource.changes:
-        raise BadResourceError("a changed file must have an absolute path and a change")
-    match fields.get("texts"):
-        case [str(before), str(after)]:
-            return ChangedFile(resource, path, is_public_text=True, texts=(before, after))
-        case _:
-            return ChangedFile(resource, path, is_public_text=fields.get("is_public_text") is True, texts=None)
-
-
-@asynccontextmanager
-async def watching_script(recorder: ItemRecorder, watch: FileWatch) -> AsyncGenerator[None]:
-    """Add to `watch` the report on the block, if the host has a Runner for it. Raises HostUnreachable."""
-    refuse_ahead()
-    item, key = recorder.item, os.urandom(8).hex()
-
-    def remote_for(step: str) -> TaskRemote:
-        own_watch = FileWatch({**watch.request, step: key}, watch.reports)
-        request = replace(recorder.probe_request(), check_mode=False, watch=own_watch)
-        return cast("TaskRemote", item.context.remote(replace(request, lost=item.loop_state.lost.get(item.target))))
-
-    has_begun = False
-    remote = remote_for("begins")
-    if remote.request.lost is None:
-        await remote.reach()
-        with suppress(PyplayError):
-            has_begun = await _has_runner(remote) and await _begin(recorder, remote)
-    yield
-    if has_begun:
-        with suppress(PyplayError, TimeoutError):
-            async with asyncio.timeout(_END_SECONDS):
-                await examine(remote_for("ends"), *observing_call(()), Terms())
-
-
-async def _has_runner(remote: TaskRemote) -> bool:
-    """Whether the script's user has a Runner, or gets one without any effect on later tasks. Raises PyplayError."""
-    destination = await remote.resolve()
-    connections = remote.access.connections
-    if destination.connection.plugin is not None or destination.start.has_own_login:  # no Runner outlasts a call
-        return False
-    if connections.is_open(destination):
-        return True
-    # A process of another user would keep a later script from deleting that user.
-    if destination.become is not None and destination.become.user != "root":
-        return False
-    runner = await connections.runner(destination, remote.request.owner)
-    return runner.interpreter.system == LINUX  # elsewhere, a module call hands the host over to ansible-core
-
-
-async def _begin(recorder: ItemRecorder, remote: TaskRemote) -> bool:
-    finding = await examine(remote, *observing_call(()), Terms(identify=True))
-    if finding.machine and recorder.ledger_view is not None:
-        connection, _ = await remote.route()
-        machine = machine_behind(connection, recorder.item.target)
-        recorder.ledger_view.machines.note(machine, finding.machine, connection, recorder.item)
-    return not finding.result.get("failed")

@@ -116,27 +116,7 @@ class AppliedCalls:
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
         if approved and (finding := await recheck()):
             return replace(finding, resources=approved.resources, is_as_approved=True) if brief else finding
-        compared = approved
-        if approved and self.may_be_changed_by_playbook and not brief:
-            compared = _as_unsettled(approved)
-        terms = Terms(
-            job=self._recorder.job,
-            approved=compared,
-            settled=self.settled,
-            allow_newer=self._apply_options.allow_newer,
-            brief=brief,
-            inventories=self._planned_directory_contents(approved)
-            if approved is not None and approved.changed
-            else None,
-        )
-        ledger_view = self._recorder.ledger_view
-        if ledger_view is not None and not brief and traits_of(call.name).name in ("user", "group"):
-            machine = self._recorder.machine()
-            terms = replace(
-                terms,
-                user_directories=ledger_view.user_directories(machine),
-                left_homes=ledger_view.left_homes(machine),
-            )
+        terms = self._terms_for(call, approved, brief=brief)
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
         if finding.contradicted and approved and self._is_done_by_other_host(approved, finding):
             self._checks.exemption.granted = True  # the plan is wrong about the task's handlers and variables, too
@@ -147,6 +127,27 @@ class AppliedCalls:
             self._halt = contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
+
+    def _terms_for(self, call: RemoteCall, approved: Call | None, *, brief: bool) -> Terms:
+        """Return the instructions with which the host compares `call` with the `approved` one."""
+        compared = approved
+        if approved and self.may_be_changed_by_playbook and not brief:
+            compared = _as_unsettled(approved)
+        terms = Terms(
+            job=self._recorder.job,
+            approved=compared,
+            settled=self.settled,
+            allow_newer=self._apply_options.allow_newer,
+            brief=brief,
+            inventories=self._planned_directory_contents(approved) if approved and approved.changed else None,
+        )
+        ledger_view = self._recorder.ledger_view
+        if ledger_view is None or brief or traits_of(call.name).name not in ("user", "group"):
+            return terms
+        machine = self._recorder.machine()
+        return replace(
+            terms, user_directories=ledger_view.user_directories(machine), left_homes=ledger_view.left_homes(machine)
+        )
 
     def _check_text(self, call: RemoteCall) -> None:
         """Raise HaltError if the item has used a variable that a stopped host lacks, or if `call` writes other text.
@@ -181,7 +182,7 @@ class AppliedCalls:
             raise self._halt
 
     def strict_lines(self, step: Step) -> list[str]:
-        """Return a line that says so, if the host stops at `step` only because of the playbook and `--strict`."""
+        """Return an explaining line if the host stops at `step` only because of the playbook and `--strict`."""
         if self._apply_options.strict and self._approvals.may_be_caused_by_playbook(self._item.host, step):
             return [CAUSED_BY_PLAYBOOK]
         return []
@@ -223,16 +224,22 @@ class AppliedCalls:
             return ["the async job made no changes, because the host no longer matches the plan"]
         lines = describe_mismatch(planned, finding.resources, settled=self.settled)
         step = self.step
-        shows_diffs = self._item.task.diff in (None, True) and not self._item.outcome.private
-        has_diff = step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
         is_edited = not has_same_state(planned, finding.resources)
-        is_public = set(finding.readable_files.values()) == {True}
-        shows_diffs &= is_public or self._item.context.options.diff
-        if step and is_edited and has_diff and shows_diffs and not self._checks.hides_values():
+        if step and is_edited and self._can_show_diff(step, planned, finding):
             lines += edited_lines(step, finding.result.get("diff"), self._item.base.environment.secrets)
         if not (self.settled and is_edited):
             lines += self._checks.causes()
-        return lines + self.strict_lines(step) if step else lines
+        if step:
+            lines += self.strict_lines(step)
+        return lines
+
+    def _can_show_diff(self, step: Step, planned: Call, finding: Finding) -> bool:
+        """Whether the plan has the text of the edited file, and a message may show it."""
+        has_text = step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed)
+        if not has_text or self._item.task.diff not in (None, True) or self._item.outcome.private:
+            return False
+        is_public = set(finding.readable_files.values()) == {True}
+        return (is_public or self._item.context.options.diff) and not self._checks.hides_values()
 
 
 def _as_unsettled(planned: Call) -> Call:

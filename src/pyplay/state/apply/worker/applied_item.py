@@ -1,31 +1,28 @@
 """Find the planned step of one task or loop item in an apply, and run the item as far as that step allows.
 
 An item without a step, or with other arguments, is a contradiction, which stops the host, unless its task is exempt
-(see `unplanned`). If the step replaces resources, `begin_replacement` first deals with the old ones. Then, in `_act`:
+(see `unplanned`). If the step replaces resources, `replacements` first deals with the old ones. Then, in `_act`:
 
 - A read, such as `stat`, is repeated. If its result differs from the plan's, both are kept for later checks.
 - A task that failed in the plan runs only in check mode. The host stops if it would now succeed.
 - Any other task runs, and `applied_calls` has the host compare each module call with the planned one. The state before
   the change must match only if the step is settled.
 
-`refuse_ahead()` marks the work that look-ahead must not do early. A task that was started early gives up there, and
-runs again in its turn.
+`refuse_ahead()` marks the work that look-ahead must not do early. A task that was started early stops there, and
+restarts after the earlier tasks.
 """
 
 from __future__ import annotations
 
 import asyncio
-import posixpath
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import ABSENT, VERSIONS
-from pyplay.ledger.model import WATCHES
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.apply.worker.applied_calls import AppliedCalls
 from pyplay.state.apply.worker.changed_reads import differing_paths
@@ -33,20 +30,19 @@ from pyplay.state.apply.worker.deviation_check import difference_line
 from pyplay.state.apply.worker.device_commands import DeviceCheck
 from pyplay.state.apply.worker.local_writes import logged_action
 from pyplay.state.apply.worker.observations import is_removed_by_force
+from pyplay.state.apply.worker.replacements import after_removal, begin_replacement
 from pyplay.state.apply.worker.rereads import Reread, reads_clock, reread_of
 from pyplay.state.apply.worker.task_checks import TaskChecks, contradiction
+from pyplay.state.apply.worker.temporary_files import without_temporary_files
 from pyplay.state.apply.worker.transfers import transfer_differences
-from pyplay.state.calls.direct_mode import DirectAccess
 from pyplay.state.calls.examine import Terms, examine, find_unchanged
 from pyplay.state.calls.protocol import observing_call
 from pyplay.state.calls.transfers import dry_run, is_transfer
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.read_only_tasks import is_declared
-from pyplay.state.plan.model.removals import RemovalAnswer, Status
-from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM
+from pyplay.state.plan.model.removals import Status
 from pyplay.state.plan.model.steps import Ending, Expectation, HostStatus, Step, Verdict
-from pyplay.state.plan.model.traits import TEMPORARY_PATH
-from pyplay.state.plan.model.values import Pending, differences, to_stored
+from pyplay.state.plan.model.values import differences, to_stored
 from pyplay.state.plan.snapshot.observations import is_clock_read_again
 from pyplay.state.recording.worker.holding import HELD
 from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
@@ -59,7 +55,7 @@ from pyplay.tasks.predictions import LACKS
 from pyplay.transport.shipping.call_status import CallState
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Mapping
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.state.lifecycle.item_rules import ItemRules
@@ -103,7 +99,7 @@ class AppliedItem:
             action_options=self._recorder.note_options,
             around_action=(
                 partial(logged_action, self._apply_options.task_log, self._recorder),
-                self._mark_owed,
+                self._mark_pending_change,
                 self._mark_replaced_as_changed if self._rules else self._note_effect,
                 self._act,
                 self._device.act,
@@ -179,14 +175,8 @@ class AppliedItem:
         reread = reread_of(self._item.task, self._item.host, step, result, private=private, mask=mask)
         if reread is None:
             return result
-        # A block that is retried until something changes is meant to read another value in the end.
-        is_in_waiting_block = self._approvals.awaits(self._item.host, self._item.task.attempt)
-        if (
-            is_in_waiting_block
-            or (step.follows_work and self._approvals.follows_own_work(self._item.host, step))
-            or self._approvals.may_be_caused_by_playbook(self._item.host, step)
-            or await self._changes_by_itself(step, reread)
-        ):
+
+        if await self._is_caused_by_playbook(step, reread):
             reread = replace(reread, read=reread.read._replace(is_caused_by_playbook=True))
         gathers_facts = traits_of(self._item.task.resolved_action).gathers_facts
         if gathers_facts and is_clock_read_again() and not self._apply_options.strict:
@@ -194,6 +184,16 @@ class AppliedItem:
         self._checks.rereads[self._recorder.position] = reread
         self._store_facts(reread)
         return dict(reread.stored)
+
+    async def _is_caused_by_playbook(self, step: Step, reread: Reread) -> bool:
+        """Whether the playbook itself explains why the result of `step` differs from the plan's."""
+        host = self._item.host
+        # A block that is retried until something changes is meant to read another value in the end.
+        if self._approvals.awaits(host, self._item.task.attempt):
+            return True
+        if step.follows_work and self._approvals.follows_own_work(host, step):
+            return True
+        return self._approvals.may_be_caused_by_playbook(host, step) or await self._changes_by_itself(step, reread)
 
     async def _changes_by_itself(self, step: Step, reread: Reread) -> bool:
         """Whether all that differs from the plan differs again a second later, as a time or a random name does."""
@@ -217,13 +217,15 @@ class AppliedItem:
         values = {fact.name: fact.stored for fact in facts if fact.stored is not ABSENT}
         versions = {fact.key: fact for fact in facts}
         host = self._item.facts_owner
-        # What has differed in the same way at an earlier gathering keeps its cause: the tasks since have not done it.
-        for earlier in self._checks.tracker.store.versions(host) if self._checks.tracker else ():
-            if (fact := versions.get(earlier.key)) and (fact.planned, fact.fresh) == (earlier.planned, earlier.fresh):
+        # A fact that differed in the same way at an earlier gathering keeps its cause, since no later task changed it.
+        earlier_versions = self._checks.tracker.store.versions(host) if self._checks.tracker else ()
+        for earlier in earlier_versions:
+            fact = versions.get(earlier.key)
+            if fact and (fact.planned, fact.fresh) == (earlier.planned, earlier.fresh):
                 versions[fact.key] = fact._replace(reads=earlier.reads)
         self._item.loop_state.store.merge({"facts": {host: values}, VERSIONS: {host: versions}})
 
-    async def _mark_owed(self, proceed: RunAction, call: ActionCall) -> Result:
+    async def _mark_pending_change(self, proceed: RunAction, call: ActionCall) -> Result:
         return self._recorder.with_owed_change(await proceed(call))
 
     async def _mark_replaced_as_changed(self, proceed: RunAction, call: ActionCall) -> Result:
@@ -233,7 +235,7 @@ class AppliedItem:
         return {**answer, "changed": True} if is_recreated and not answer.get("failed") else answer
 
     async def _act(self, proceed: RunAction, call: ActionCall) -> Result:
-        """Find the item's step, and run the action as far as the step asks for it."""
+        """Find the item's step, and run the action as far as the step allows."""
         is_retry = self._attempted
         self._attempted = True
         step = None
@@ -272,12 +274,8 @@ class AppliedItem:
         self._compared_call = call
         self._calls.expect(step)
         answer = await proceed(call)
-        planned_as_changed = not changes_nothing
-        if (
-            self._calls.may_be_changed_by_playbook
-            and step.settled
-            and bool(answer.get("changed")) != planned_as_changed
-        ):
+        has_planned_status = bool(answer.get("changed")) != changes_nothing
+        if self._calls.may_be_changed_by_playbook and step.settled and not has_planned_status:
             # The plan took this result to be known. So it is wrong about the task's handlers and variables, too.
             self._exemption.granted = True
         return answer
@@ -285,9 +283,8 @@ class AppliedItem:
     async def _refresh_before_upgrade(self, call: ActionCall) -> None:
         """If the call refreshes the package lists and upgrades, refresh them now, so that its check sees them."""
         if traits.upgrades_packages(call.task, call.args) and (args := traits.refresh_options(call.args)):
-            await action_of(call.task.resolved_action)(
-                replace(self._extra_call(call, check_mode=False), args=dict(args))
-            )
+            refresh = replace(self._extra_call(call, check_mode=False), args=dict(args))
+            await action_of(call.task.resolved_action)(refresh)
 
     def _is_on_added_host(self) -> bool:
         """Whether the item has no step because the plan could not know that its host is in the play."""
@@ -386,7 +383,7 @@ class AppliedItem:
 
     def _extra_call(self, call: ActionCall, *, check_mode: bool = True) -> ActionCall:
         """Return a copy of `call` for an extra run of the action, which is neither recorded nor compared."""
-        refuse_ahead()  # the call bypasses look-ahead, so that no later task starts on the strength of its success
+        refuse_ahead()  # the call bypasses look-ahead, which must not start later tasks when it succeeds
         remote = self._item.context.remote(
             replace(self._recorder.probe_request(), diff=call.diff, check_mode=check_mode)
         )
@@ -410,9 +407,8 @@ class AppliedItem:
             return None
         # No step fits, but the playbook itself has caused that. Only `--strict` stops the host then.
         if not matching and self._checks.may_differ():
-            return next(
-                (replace(step, calls=()) for step in steps if step.replacement and step.replacement.forced), None
-            )
+            forced_replacements = (step for step in steps if step.replacement and step.replacement.forced)
+            return next((replace(step, calls=()) for step in forced_replacements), None)
         if not steps:
             causes = self._checks.causes(volatile=True)
             raise contradiction(["the plan does not include this task for this host", *causes])
@@ -424,105 +420,22 @@ class AppliedItem:
             step = next((each for each in matching if not each.settled), step)
         if step.keywords.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
+        self._choose_strictness(step)
+        return step
+
+    def _choose_strictness(self, step: Step) -> None:
+        """Decide whether the state before the item's calls must be exactly the one that `step` has."""
         is_strict = self._apply_options.strict
-        self._calls.may_be_changed_by_playbook = not is_strict and self._approvals.may_be_caused_by_playbook(
-            self._item.host, step
-        )
-        self._calls.settled = is_strict or (step.settled and not self._calls.may_be_changed_by_playbook)
+        may_be_changed = not is_strict and self._approvals.may_be_caused_by_playbook(self._item.host, step)
+        self._calls.may_be_changed_by_playbook = may_be_changed
+        self._calls.settled = is_strict or (step.settled and not may_be_changed)
         if step.lifecycle and any(is_removed_by_force(step, resource) for resource in step.resources):
             self._calls.settled = False  # `force_destroy` removes a path whatever it holds by now
-        return step
 
     def _describe_arguments(self, planned: Mapping[str, Any], actual: Mapping[str, Any]) -> list[str]:
         """Return a line for each argument that differs, followed by the changed reads that may be the cause."""
-        mask = self._item.base.environment.secrets.mask
+        mask = None if self._checks.hides_values() else self._item.base.environment.secrets.mask
         lines = [
-            difference_line(name, planned.get(name), actual.get(name), None if self._checks.hides_values() else mask)
-            for name in differences(planned, actual)
+            difference_line(name, planned.get(name), actual.get(name), mask) for name in differences(planned, actual)
         ]
         return lines + self._checks.causes()
-
-
-def without_temporary_files(done: Step, planned: Step) -> Step:
-    """Return `done` without the calls that have written only temporary files.
-
-    What counts is where the host has really written: a path below a temporary directory may lead out of it through a
-    link.
-    """
-    action = traits_of(done.action)
-    names = set(_temporary_names(done, planned)) if action.writes_one_file else set[str]()
-    if done.verdict is Verdict.FAILURE or not (names or action.name == "tempfile"):
-        return done
-    calls = tuple(
-        call
-        for call in done.calls
-        if any(names.isdisjoint(path.split("/")) for resource in call.resources for path in resource.writes)
-    )
-    return replace(done, calls=calls, verdict=done.verdict if calls else Verdict.NONE)
-
-
-def _temporary_names(done: Step, planned: Step) -> Iterator[str]:
-    """Yield the random names that `tempfile` has chosen for the paths among the arguments."""
-    for option, value in (planned.arguments or {}).items():
-        if isinstance(value, Pending) and value.text.partition("/")[0] == TEMPORARY_PATH:
-            # If the plan has `(temporary path)/key` and the apply `/tmp/ansible.x1/key`, the name is `ansible.x1`.
-            path = str((done.arguments or {}).get(option))
-            below = value.text.removeprefix(TEMPORARY_PATH)
-            if path.endswith(below) and (name := posixpath.basename(path.removesuffix(below))):
-                yield name
-
-
-async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
-    """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none.
-
-    As in Terraform, the old resource is removed first. Under `create_before_destroy` it stays for now, and `run_apply`
-    removes it after all tasks. A replacement that comes from `replace_triggered_by` happens only if one of the tasks
-    that it names, its `watches`, has really changed something in this apply.
-    """
-    replacement = step.replacement
-    ledger_view = recorder.ledger_view
-    item = recorder.item
-    if SPREAD_FROM in step.lifecycle:  # the task has `create_before_destroy` only because another task has it
-        recorder.rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
-    if WATCHES in step.lifecycle:
-        recorder.rules[WATCHES] = step.lifecycle[WATCHES]
-    if replacement is None or ledger_view is None or recorder.is_check_mode:
-        return None
-    is_same_address = step.address == item.task.address
-    # Check the triggers again. Even a trigger that was certain in the plan does not fire if the watched task failed
-    # and the host continued.
-    if replacement.watches and not ledger_view.lifecycle.history.has_fired(
-        item.host, replacement.watches, exact=is_same_address
-    ):
-        if not replacement.renames:
-            return None
-        # Resources that get new names are replaced without any trigger. Only the triggered part is dropped.
-        replacement = replace(replacement, forced=False, reapplied=frozenset())
-    removed = None
-    if replacement.removes_first and replacement.removals:
-        from pyplay.state.removal.execute.removal_calls import remove_replaced  # noqa: PLC0415  # rarely needed
-
-        # Another host may have recorded a resource in a cloud or a database server. Only that host's machine gets the
-        # recorded arguments.
-        machine = replacement.removals[0].machine
-        target = item.target if machine == recorder.machine() else machine
-        access = DirectAccess(item.context, item.task, item.host, target)
-        removed = await remove_replaced(ledger_view.ledger, replacement.removals, ledger_view.run, access)
-        for text in removed.complaints:
-            item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
-        if removed.status is Status.DONE and removed.reason and not replacement.forced:  # a removed user's home remains
-            item.templar().notices.append(Diagnostic("task-warning", removed.reason, severity=Severity.WARNING))
-    if removed is None or removed.status is Status.DONE:
-        rules.is_recreated = replacement.forced  # the same resource is made anew, and not one with another name
-        recorder.replacement = replace(replacement, sure=True)  # it no longer depends on a trigger
-    return removed
-
-
-def after_removal(step: Step) -> Step:
-    """Return `step`, reduced to what can still be checked after its old resources have been removed.
-
-    The arguments can still be checked. So can the values that change by themselves, such as a package's latest version.
-    """
-    # `moving` names the attributes that change by themselves.
-    calls = tuple(call for call in step.calls if any(resource.moving for resource in call.resources))
-    return replace(step, verdict=Verdict.CHANGE, calls=calls)

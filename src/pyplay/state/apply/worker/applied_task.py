@@ -46,10 +46,10 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import Result, Variables
     from pyplay.language.variables.store import Store
     from pyplay.state.apply.observe.task_watch import TaskWatch
+    from pyplay.state.apply.worker.plan_exemption import PlanExemption
     from pyplay.state.apply.worker.rechecks import PlannedCalls
     from pyplay.state.apply.worker.stopped_hosts import LostReads
     from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
-    from pyplay.state.apply.worker.unplanned import PlanExemption
     from pyplay.state.lifecycle.triggers import TaskRunFactory
     from pyplay.state.plan.model.approvals import Approvals
     from pyplay.state.recording.worker.ledger_view import LedgerView
@@ -95,7 +95,7 @@ class AppliedTask(TaskHooks):
             options,
             exemption,
             tracker,
-            {},
+            rereads={},
             removals=removals,
             planned_calls=planned_calls,
             lost_reads=lost_reads,
@@ -110,7 +110,7 @@ class AppliedTask(TaskHooks):
             if skipped := self.skipped():
                 return skipped
             result = await self._recorder.run_items(self)  # calls `evaluate_loop` and `run_item`
-            result = self._with_versions(self._mark_if_exempt(self._unless_objected(result)))
+            result = self._with_versions(self._mark_if_exempt(self._halt_if_objected(result)))
             return self._checks.watch.added_to(result, self._ledger_view)
 
     def _watching_sources(self) -> AbstractContextManager[None]:
@@ -124,7 +124,7 @@ class AppliedTask(TaskHooks):
     def skipped(self) -> TaskResult | None:
         """Return the result of a task that `when` skips, if the plan has skipped it, too.
 
-        Otherwise return None. The task then goes on to `evaluate_loop`, which reports the difference.
+        Otherwise return None. The task then continues with `evaluate_loop`, which reports the difference.
         """
         if self._upcoming:
             return None
@@ -181,7 +181,7 @@ class AppliedTask(TaskHooks):
 
     # -- 3. its result -------------------------------------------------------------------------------------------
 
-    def _unless_objected(self, result: TaskResult) -> TaskResult:
+    def _halt_if_objected(self, result: TaskResult) -> TaskResult:
         """Stop the host if a value that the task must not use has decided `result`, as by skipping the task."""
         lines = self._checks.objections(is_verified=self._has_step_for(result))
         if result.halts or not lines or traits_of(self._run.task.resolved_action).name == "debug":
@@ -206,7 +206,7 @@ class AppliedTask(TaskHooks):
         """If the task was not checked, add a step that says so. Tasks that use its variables are then exempt, too."""
         checks = self._checks
         if checks.exemption.new_result and not self._has_step_for(result):
-            checks.may_differ()
+            checks.may_differ()  # this grants the exemption, unless the apply is strict
         if not checks.exemption.granted:
             return result
         mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)

@@ -1,7 +1,7 @@
 """The mode in which workers apply a plan: for each task that a worker is sent, it chooses how the task is checked.
 
 - An ordinary task runs as an `AppliedTask`, which stops the host if it would not do what the plan showed.
-- A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw
+- A `ComparisonRound` is no real task. It compares a whole host with what the plan saw
   (`comparison_run`).
 - An `UncheckedRound` says that the host has tasks which the plan could not predict. If this task is one of them, or
   reads their variables, it runs without the checks (`unplanned`). It also says which variables the stopped hosts lack
@@ -21,12 +21,12 @@ from pyplay.state.apply.observe.overlaps import Overlaps
 from pyplay.state.apply.observe.task_watch import TaskWatch
 from pyplay.state.apply.worker.applied_task import AppliedTask
 from pyplay.state.apply.worker.comparison_run import ComparisonRun, ComparisonTerms
+from pyplay.state.apply.worker.plan_exemption import PlanExemption, read_in_apply
 from pyplay.state.apply.worker.rechecks import PlannedCalls
 from pyplay.state.apply.worker.skipped_task import skipped_task
 from pyplay.state.apply.worker.stopped_hosts import LostReads
 from pyplay.state.apply.worker.task_checks import compared_plan
 from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
-from pyplay.state.apply.worker.unplanned import PlanExemption, read_in_apply
 from pyplay.state.plan.model.approvals import Approvals
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.contract.comparison import ComparisonRound
@@ -66,7 +66,7 @@ class ApplyMode(RunMode):
         self.early_answers = self._early_answers = EarlyAnswers()
         # The rounds that `begin` keeps for `task_run`, by host and task id.
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
-        self._open_ended_rounds: dict[tuple[str, int], UncheckedRound] = {}
+        self._unchecked_rounds: dict[tuple[str, int], UncheckedRound] = {}
 
     @cached_property
     def _approvals(self) -> Approvals:
@@ -81,7 +81,7 @@ class ApplyMode(RunMode):
         return None if self._options.no_refresh else PlannedCalls(self._approvals)
 
     @cached_property
-    def _unset(self) -> Mapping[str, frozenset[str]]:
+    def _lost_by_skipped_hosts(self) -> Mapping[str, frozenset[str]]:
         return {name: host.skipped.lost for name, host in self._plan.hosts.items() if host.skipped}
 
     @cached_property
@@ -96,13 +96,13 @@ class ApplyMode(RunMode):
         )
 
     def begin(self, work: Round) -> None:
-        """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""
+        """Remember a round that requests a comparison, or that says how far its task may deviate from the plan."""
         if self.ledger_view is not None:
             self.ledger_view.reads.begin(work.hosts)
         if isinstance(work, ComparisonRound):
             self._comparisons[work.hosts[0], work.task_id] = work
         elif isinstance(work, UncheckedRound):
-            self._open_ended_rounds.update({(host, work.task_id): work for host in work.hosts})
+            self._unchecked_rounds.update({(host, work.task_id): work for host in work.hosts})
 
     @cached_property
     def _comparison_terms(self) -> ComparisonTerms:
@@ -135,13 +135,13 @@ class ApplyMode(RunMode):
         if self.ledger_view and self.ledger_view.holding:
             task = self.ledger_view.holding.task_for(context, task, host, contacts_host=contacts_host(task))
         exemption = self._exemption_of(task, host)
-        if task.attempt is not None and not exemption.granted:  # no earlier attempt has come as far as this task
+        if task.attempt is not None and not exemption.granted:  # no earlier attempt has reached this task
             task = replace(task, attempt=replace(task.attempt, is_repeated=False))
         return self._checked(TaskRun(context, task, host, gate), exemption)
 
     def _exemption_of(self, task: Task, host: str) -> PlanExemption:
         """Return what may exempt `task` from the plan. Under `strict`, reading a variable does not."""
-        if (work := self._open_ended_rounds.get((host, task.id))) is None:
+        if (work := self._unchecked_rounds.get((host, task.id))) is None:
             return PlanExemption()
         return PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
 
@@ -149,7 +149,9 @@ class ApplyMode(RunMode):
         """Return `run` with the plan's checks around it. A trigger's action has no records or result of its own."""
         has_lifecycle = run.task.lifecycle or self._replaces(run.task)
         action_run = partial(self._action_run, exemption) if has_lifecycle else None
-        work = self._open_ended_rounds.get((run.host, run.task.id))
+        work = self._unchecked_rounds.get((run.host, run.task.id))
+        lost = work.lost if work else None
+        departed = work.departed if work else ()
         return AppliedTask(
             run,
             None if is_trigger else self.ledger_view,
@@ -159,7 +161,7 @@ class ApplyMode(RunMode):
             action_run=action_run,
             removals=self._removals,
             planned_calls=self._planned_calls,
-            lost_reads=LostReads(run.host, (work and work.lost) or {}, work.departed if work else (), self._unset),
+            lost_reads=LostReads(run.host, lost or {}, departed, self._lost_by_skipped_hosts),
             watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
             upcoming=work and work.upcoming,
         )

@@ -192,7 +192,7 @@ class ReadTracker:
         self._names: dict[tuple[str, str], None] = {}  # an ordered set of the (host, variable) pairs that were read
 
     def watching(self, base: Templar) -> Templar:
-        """Return a templar like `base` whose reads count."""
+        """Return a templar like `base` that reports its reads to this tracker."""
         return watched(base, lambda scope, name, _raw: self._names.setdefault((host_of(scope), name)))
 
     def reads(self, *, volatile: bool = True) -> list[ChangedRead]:

@@ -7,7 +7,7 @@ The resources are read by name, with one call for each way of logging in. A reso
 as a git checkout, is probed again with its planned call. Whatever cannot be probed yet is left to its task's own check.
 
 The same round compares the commands for network devices and what `synchronize` would send. It also repeats some reads,
-so that a later difference can be put down to the playbook itself (`_confirm_answers`). A saved plan is also bound
+so that a later difference can be attributed to the playbook itself (`_confirm_answers`). A saved plan is also bound
 to the identity of each machine.
 
 A step's machine is `step.scope or host`, since `scope` is empty unless the task runs elsewhere, as on a delegate.
@@ -92,7 +92,7 @@ class ComparisonTerms:
 
 
 class ComparisonRun:
-    """Runs the comparison that `work` asks for, in place of the placeholder task of `run`."""
+    """Runs the comparison that `work` requests, in place of the placeholder task of `run`."""
 
     def __init__(self, run: TaskRun, work: ComparisonRound, terms: ComparisonTerms) -> None:
         self._run = run
@@ -125,9 +125,11 @@ class ComparisonRun:
         return TaskResult(host=self._host, task_id=self._task.id, result=result)
 
     async def _check_identities(self) -> None:
-        """For a saved plan, ask the machines for their identities that no comparison has reached."""
+        """For a saved plan, get the identity of each machine that no comparison has contacted yet."""
         planned = self._planned_identities
-        for step in self._terms.plan.hosts[self._host].steps if planned else ():
+        if not planned:
+            return
+        for step in self._terms.plan.hosts[self._host].steps:
             machine = step.scope or self._host
             if machine not in planned or machine in self._identities or machine in self._unprobed:
                 continue
@@ -147,25 +149,25 @@ class ComparisonRun:
 
     def _rebuilt_machines(self) -> list[Mismatch]:
         """Return a mismatch for each machine that answers at its planned address, but is another one."""
-        return [
-            Mismatch((f"{name} was rebuilt or replaced after the plan was made",), "")
-            for name, planned in self._planned_identities.items()
-            if (seen := self._identities.get(name))
-            and self._is_planned_machine(name, seen)
-            and is_other_machine(planned, seen)
-        ]
+        rebuilt: list[Mismatch] = []
+        for name, planned in self._planned_identities.items():
+            seen = self._identities.get(name)
+            if seen and self._is_planned_machine(name, seen) and is_other_machine(planned, seen):
+                rebuilt.append(Mismatch((f"{name} was rebuilt or replaced after the plan was made",), ""))
+        return rebuilt
 
     async def _confirm_answers(self) -> None:
-        """Repeat the reads that the apply itself may come to change, and note those that are unchanged so far.
+        """Repeat the reads that the apply itself may change later, and note those that are unchanged so far.
 
         For example, a `stat` follows a command with `changed_when: false`. If it finds the same now as in the plan, but
-        something else when its turn comes, then the command is the cause, and not a change from outside.
+        something else when its task runs, then the command is the cause, and not a change from outside.
         """
         for step in self._terms.plan.hosts[self._host].steps:
             machine = step.scope or self._host
-            is_exposed = step.guessed or may_follow_other_hosts(step)
+            may_be_affected = step.guessed or may_follow_other_hosts(step)
             # A step with resources is compared through those, and not by its answer.
-            if not (is_exposed and step.settled and step.rests_on_answer) or configures_device(step):
+            has_comparable_answer = step.settled and step.rests_on_answer
+            if not (may_be_affected and has_comparable_answer) or configures_device(step):
                 continue
             if self._terms.approvals.is_confirmed(self._host, step):
                 continue
@@ -268,7 +270,7 @@ class ComparisonRun:
         task = self._task_of(step)
         machine = step.scope or self._host
         target = self._host if machine == CONTROLLER and task.delegate_to is None else machine
-        # Not every plan file has routes. What the login user cannot read is then left out.
+        # Not every plan file has routes. What the login user cannot read is then not compared.
         route = step.route or ({"ansible_connection": "local"} if machine == CONTROLLER else {})
         return DirectAccess(self._context, task, self._host, target).probing(route, environment)
 

@@ -1,8 +1,8 @@
 """Before a task of an apply runs, check that it still does what the plan showed, although a read has changed.
 
-An apply repeats the tasks that only read. Say that `stat` found no file in the plan, and finds one now. A later task
-with `when: not file.stat.exists` would then be skipped, although the user has approved its change. The task deviates
-from the plan, and that stops the host.
+An apply repeats the tasks that only read. For example, `stat` found no file in the plan, and finds one now. A later
+task with `when: not file.stat.exists` would then be skipped, although the user has approved its change. The task
+deviates from the plan, and that stops the host.
 
 A variable that has changed in this way has three values. `viewing(view)` selects the one that templates get:
 
@@ -76,7 +76,7 @@ class _Item(NamedTuple):
 
     Attributes:
         false_condition: The condition that skips the item, or None if it runs.
-        continues: Whether the loop goes on after the item, in spite of `break_when`.
+        continues: Whether the loop continues after the item, in spite of `break_when`.
         args: The rendered arguments. Empty if the item is skipped, or if `AppliedItem` compares them.
     """
 
@@ -109,7 +109,7 @@ class DeviationCheck:
         self._is_set_fact = self._traits.name == "set_fact"
         # The loop's items under `View.FRESH`. Empty unless they differ from the real ones, and are just as many.
         self._fresh_loop: Sequence[Variables] = ()
-        self._is_ahead = False
+        self._is_ahead = False  # whether `find_ahead` checks a task that has not been reached yet
         self._facts_by_view: dict[View, dict[str, Any]] = {}  # what a `set_fact` would set
 
     def find(self, loop: Sequence[Variables], is_hidden: Callable[[], bool]) -> Deviation | None:
@@ -136,7 +136,7 @@ class DeviationCheck:
         return self._compare_loops(planned, now, mask)
 
     def find_ahead(self, is_hidden: Callable[[], bool]) -> Deviation | None:
-        """Like `find`, before the task has its turn. So its loop and its arguments are evaluated here, too."""
+        """Like `find`, before the task is reached. So its loop and its arguments are evaluated here, too."""
         self._is_ahead = True
         if not has_loop(self._task):
             return self.find([{}], is_hidden)
@@ -212,7 +212,10 @@ class DeviationCheck:
             return _Item(variables, false_condition, continues, delegate=None, args={})
         delegate = task.delegate_to and self._evaluate(view, position, lambda: delegate_of(templar, task))
         # `AppliedItem` compares the arguments of a module itself. Doing so here stops a loop before its first item.
-        needs_args = (has_loop(task) or self._is_ahead) if contacts_host(task) else self._traits.name != "fail"
+        if contacts_host(task):
+            needs_args = has_loop(task) or self._is_ahead
+        else:
+            needs_args = self._traits.name != "fail"
         args: ModuleOptions = {}
         if needs_args:
             rendered = self._evaluate(view, position, lambda: render_arguments(task, templar, self._names))
@@ -312,6 +315,8 @@ def _has_mapping(value: Any) -> bool:
 
 
 def difference_line(name: str, planned: object, now: object, mask: Mask | None) -> str:
-    """Say that the argument `name` differs. Values are shown only with a `mask`, and only where plans show them."""
+    """Return a line about the differing argument `name`. It has values only with a `mask`, and if plans show them."""
     subject = "the free-form argument" if name == "_raw_params" else f"the option {name}"
-    return f"{subject} {both_values(planned, now, mask) if mask and name in SUBJECTS else _DIFFERS}"
+    if mask and name in SUBJECTS:
+        return f"{subject} {both_values(planned, now, mask)}"
+    return f"{subject} {_DIFFERS}"

@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.plugins.network.device import Device
-    from pyplay.state.apply.worker.unplanned import PlanExemption
+    from pyplay.state.apply.worker.plan_exemption import PlanExemption
     from pyplay.state.plan.model.steps import Step
     from pyplay.state.recording.worker.item_recorder import ItemRecorder
     from pyplay.tasks.actions.base import ActionCall
@@ -69,8 +69,8 @@ def _has_prediction(step: Step) -> bool:
 
 def _is_shown_as_work(step: Step) -> bool:
     """Whether the plan has told its reader that `step` may send more than reads."""
-    is_left_out = step.harmless or step.is_only_counted
-    return not is_left_out and step.verdict not in (Verdict.NONE, Verdict.READ, Verdict.FAILURE)
+    is_omitted = step.harmless or step.is_only_counted
+    return not is_omitted and step.verdict not in (Verdict.NONE, Verdict.READ, Verdict.FAILURE)
 
 
 def _prediction(diffs: Diffs) -> Mapping[str, Any]:
@@ -178,7 +178,7 @@ async def _probe(module: str, args: ModuleOptions, context: TaskContext, request
 
 
 def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: bool) -> list[str]:
-    """Say how `diffs` differ from those of `step`. Unless it `is_exact`, earlier tasks may have done some of it."""
+    """Return how `diffs` differ from those of `step`. Without `is_exact`, earlier tasks may have done some of it."""
     planned = _prediction(step.diffs)
     now = _prediction(diffs)
     has_become_incomplete = now.get(DOUBT) and not planned.get(DOUBT, True)

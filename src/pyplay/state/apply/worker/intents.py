@@ -8,7 +8,7 @@ intent.
 The intents for planned changes are taken from the plan. Any other call is first run in check mode, to learn what it
 will change.
 
-With look-ahead, a call is sent before the host's earlier tasks have ended, and may never be carried out. That is
+With look-ahead, a call is sent before the host's earlier tasks have ended, and may never run. That is
 allowed only where the host will show afterwards whether it was, as with a file that gets a known, new content.
 """
 
@@ -70,7 +70,7 @@ class IntentWriter:
         key = self._recorder.claimant.key()  # identifies the loop item
 
         def announce(*calls: Call) -> Awaitable[None]:
-            # Tie the intents to the machine that answered the plan, since a host's name may come to mean another.
+            # Tie the intents to the machine that answered the plan, since a host's name may later lead to another.
             binding = ledger_view.planned_binding(step.scope or host)
             bound = tuple(replace(each, binding=binding) for each in calls)
             return _announce(
@@ -81,7 +81,7 @@ class IntentWriter:
             # Leave the write to look-ahead, which does it before it sends the call.
             cast("CallPosition", self._item.gate).preparation = partial(announce, planned)
             return
-        # Any other item that is ahead gives up here, and runs in its turn. Otherwise nobody could tell after a crash
+        # Any other item that is ahead stops here, and restarts later. Otherwise nobody could tell after a crash
         # whether the host had got as far as this call.
         refuse_ahead()
         await call.remote.start_runner()  # connect first, so that a failed login leaves no intent
@@ -97,14 +97,10 @@ class IntentWriter:
         """Write the intents of a call that has no counterpart in the plan."""
         recorder = self._recorder
         ledger_view = recorder.ledger_view
-        if (
-            ledger_view is None
-            or recorder.is_check_mode
-            or call.options.get("check_mode")
-            or not may_manage(self._item.task.resolved_action)  # a command, say, has no resources to announce
-        ):
+        if ledger_view is None or recorder.is_check_mode or call.options.get("check_mode"):
             return
-        await self._announce_probed(call, ledger_view)
+        if may_manage(self._item.task.resolved_action):  # a command, for example, has no resources to announce
+            await self._announce_probed(call, ledger_view)
 
     async def _announce_probed(self, call: RemoteCall, ledger_view: LedgerView) -> None:
         """Find out in check mode what `call` will change, and write the intents."""

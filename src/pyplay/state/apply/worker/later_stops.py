@@ -1,6 +1,6 @@
 """Stop a host before a rolling play drains it, if the apply already knows that it will stop later in that play.
 
-Say that a `stat` finds a file that the plan did not, and that a task after the drain depends on it. If the host stopped
+For example, a `stat` finds a file that the plan did not, and a task after the drain depends on it. If the host stopped
 only there, nothing would return it to service. So after a read has changed, the next task that may change something
 first checks the rest of the play. `LaterTasks` lists those tasks in the controller, and `later_stop` checks them in the
 worker.
@@ -19,7 +19,7 @@ from pyplay.language.variables.versions import VERSIONS
 from pyplay.scheduler.selection import flushes_handlers
 from pyplay.state.apply.worker.changed_reads import ReadTracker, is_only_volatile
 from pyplay.state.apply.worker.deviation_check import DeviationCheck
-from pyplay.state.apply.worker.unplanned import PlanExemption
+from pyplay.state.apply.worker.plan_exemption import PlanExemption
 from pyplay.tasks.contract.uncertainty import Upcoming, as_unchecked
 from pyplay.tasks.task_run import TaskRun
 
@@ -90,9 +90,10 @@ def later_stop(current: TaskChecks, upcoming: Upcoming) -> list[str]:
     for task in filter(None, map(context.tasks.get, upcoming.task_ids)):
         try:
             run = TaskRun(context, task, host)
-        except AuthorError:  # the task reports that in its turn
+        except AuthorError:  # the task itself reports that later
             continue
-        exemption, tracker = PlanExemption(upcoming.variables), ReadTracker(current.tracker.store)
+        exemption = PlanExemption(upcoming.variables)
+        tracker = ReadTracker(current.tracker.store)
         run.base = tracker.watching(exemption.watching(run.base))
         checks = replace(current, run=run, exemption=exemption, tracker=tracker)
         deviation = DeviationCheck(run, tracker, checks.approvals).find_ahead(checks.hides_values)

@@ -1,4 +1,7 @@
-"""Log the tasks and lookups of an apply that may write on the controller. `plan.snapshot.own_writes` reads the log."""
+"""Log the tasks and lookups of an apply that may write on the controller.
+
+From that log, `plan.snapshot.own_writes` tells whether a changed file of the project is the apply's own work.
+"""
 
 from __future__ import annotations
 
@@ -29,10 +32,11 @@ async def logged_action(log: str, recorder: ItemRecorder, proceed: RunAction, ca
     action = traits_of(call.task.resolved_action)
     is_plugin = item.context.names.action_plugin(call.task) is not None
     may_write = action.runs_command or (action.may_manage and not (action.waits or action.reads))
-    always_here = is_plugin or (action.writes_here and not action.statement)
-    if not (always_here or (may_write and recorder.machine() == CONTROLLER)):
+    always_writes_on_controller = is_plugin or (action.writes_here and not action.statement)
+    if not (always_writes_on_controller or (may_write and recorder.machine() == CONTROLLER)):
         return await proceed(call)
     is_command = action.runs_command or action.is_third_party or is_plugin
+    # The options that may name a path which the action writes.
     options = set(call.args) - {"chdir", "src"} if is_command else {"path", "dest", "name", *action.touches.writes}
     texts = list(strings_in([call.args.get(option) for option in options]))
     directory = posixpath.join(item.play.basedir, posixpath.expanduser(str(call.args.get("chdir") or "")))

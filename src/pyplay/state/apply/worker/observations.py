@@ -96,7 +96,7 @@ class Observation(NamedTuple):
 
 
 def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation]:
-    """Yield what the steps of `host` saw. `no_refresh` leaves out the settled steps that change nothing."""
+    """Yield what the steps of `host` saw. `no_refresh` omits the settled steps that change nothing."""
     for step in host.steps:
         if step.verdict is Verdict.FAILURE or (no_refresh and step.settled and step.verdict is Verdict.NONE):
             continue

@@ -63,7 +63,7 @@ class PlannedCalls:
             if _may_be_rechecked(step):
                 positions[id(step)] = len(calls)
                 calls.append(ExpectedCall(step.calls[0].module, portable_arguments(step.calls[0].args), step.route))
-            elif _may_disturb(step):
+            elif _may_outdate_answers(step):
                 calls.append(None)
         self._by_host[host] = _PlayCalls(play, calls, positions)
         return self._by_host[host]
@@ -80,7 +80,7 @@ class Recheck:
         self._finding: Finding | None = None
 
     async def __call__(self) -> Finding | None:
-        """Return the call's finding, if an early answer shows the resources as planned. A rollback asks twice."""
+        """Return the call's finding, if an early answer shows the resources as planned. A rollback calls twice."""
         step, self._step = self._step, None
         if step is not None and self._planned_calls is not None and await self._is_possible(step):
             planned = self._planned_calls.in_play(self._item.host, self._item.play.address)
@@ -122,7 +122,7 @@ def _may_be_rechecked(step: Step) -> bool:
     return bool(is_known) and not call.changed and is_settled_by_check_mode(call.module, call.args)
 
 
-def _may_disturb(step: Step) -> bool:
+def _may_outdate_answers(step: Step) -> bool:
     """Whether the answers that are read before `step` will probably be discarded."""
     if step.is_uncertain:
         return step.verdict is Verdict.UNDECIDED and not step.is_expected_idle

@@ -31,15 +31,17 @@ def skipped_task(context: TaskContext, task: Task, host: str, approvals: Approva
     """Return the run of `task` for the skipped `host`. `approvals` has all its planned steps."""
     skipped = approvals.host(host).skipped
     if skipped is None or task.address not in skipped.replayed:
-        return TaskRun(context, replace(task, when=(False,), loop=None, loop_with=None, register=None), host)
-    return _ReplayedTask(TaskRun(context, replace(task, notify=()), host), None, partial(_parts, approvals))
+        never_runs = replace(task, when=(False,), loop=None, loop_with=None, register=None)
+        return TaskRun(context, never_runs, host)
+    return _ReplayedTask(TaskRun(context, replace(task, notify=()), host), None, partial(_replaying_parts, approvals))
 
 
 class _ReplayedTask(RecordedTask):
-    is_live = False
+    is_live = False  # its loop neither pauses nor reports its items
 
 
-def _parts(approvals: Approvals, recorder: ItemRecorder) -> ItemParts:
+def _replaying_parts(approvals: Approvals, recorder: ItemRecorder) -> ItemParts:
+    """Return the hooks that answer an item from the plan, without retries."""
     item = recorder.item
 
     async def attempt_once(proceed: RunAttempts, _attempts: int) -> Result:

@@ -72,8 +72,8 @@ class StoppedHosts:
 class LostReads:
     """Notices if a task of `host` reads one of the `lost` variables of a stopped host.
 
-    `departed` are the stopped hosts that `ansible_play_hosts` and similar lists no longer have. `unset` are the
-    variables that the hosts lack which `--skip-unchanged` skips.
+    `departed` are the stopped hosts that `ansible_play_hosts` and similar lists no longer have. `unset` has the
+    variables that each host lacks because `--skip-unchanged` skips it.
     """
 
     def __init__(
@@ -91,7 +91,7 @@ class LostReads:
         self._list_line = ""
 
     def watching(self, base: Templar) -> Templar:
-        """Return a templar like `base` whose reads count."""
+        """Return a templar like `base` that reports its reads to this object."""
         return watched(base, self._note_read) if self._lost or self._unset else base
 
     def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
@@ -113,4 +113,5 @@ class LostReads:
 
         A shorter list of hosts is no objection if the task `is_compared` in full, since that finds any consequence.
         """
-        return list(filter(None, (self._variable_line, "" if is_compared else self._list_line)))
+        lines = [self._variable_line] if is_compared else [self._variable_line, self._list_line]
+        return [line for line in lines if line]

@@ -23,11 +23,11 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.state.apply.observe.task_watch import TaskWatch
+    from pyplay.state.apply.worker.plan_exemption import PlanExemption
     from pyplay.state.apply.worker.rechecks import PlannedCalls
     from pyplay.state.apply.worker.rereads import Reread
     from pyplay.state.apply.worker.stopped_hosts import LostReads
     from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
-    from pyplay.state.apply.worker.unplanned import PlanExemption
     from pyplay.state.plan.model.approvals import Approvals
     from pyplay.state.plan.model.steps import Plan, Step
     from pyplay.tasks.context import TaskContext
@@ -132,13 +132,14 @@ class TaskChecks:
         )
 
     def objections(self, *, is_compared: bool = True, is_verified: bool = True) -> list[str]:
-        """Return why the task must not go on, whatever it would do. See `LostReads.objections`.
+        """Return why the task must not continue, whatever it would do. See `LostReads.objections`.
 
         Under `strict`, a lookup may have a new result only if the plan has all that the task does with it.
         """
         lines = self.lost_reads.objections(is_compared=is_compared) + self.exemption.disputes()
-        if self.options.strict and not (is_compared and is_verified) and not self.exemption.granted:
-            lines += [self.exemption.new_result, CAUSED_BY_PLAYBOOK] if self.exemption.new_result else []
+        is_fully_checked = is_compared and is_verified
+        if self.options.strict and self.exemption.new_result and not (is_fully_checked or self.exemption.granted):
+            lines += [self.exemption.new_result, CAUSED_BY_PLAYBOOK]
         return lines
 
     def causes(self, *, volatile: bool = False) -> list[str]:
@@ -146,5 +147,8 @@ class TaskChecks:
         reads = self.tracker.reads(volatile=volatile) if self.tracker else ()
         source = source_of(self.run.task)
         lines = explanation(reads, self.run.host, source, volatile=volatile, hidden=self.hides_values())
-        lines += filter(None, [self.exemption.new_result])
-        return [*lines, CAUSED_BY_PLAYBOOK] if self._is_caused_by_playbook() else lines
+        if self.exemption.new_result:
+            lines.append(self.exemption.new_result)
+        if self._is_caused_by_playbook():
+            lines.append(CAUSED_BY_PLAYBOOK)
+        return lines

@@ -1,8 +1,8 @@
 """Make sure that `synchronize` sends and deletes only what its plan has listed.
 
-rsync reads its source from disk, and works out its deletions anew. So the plan's dry run is repeated before a host's
+rsync reads its source from disk, and works out its deletions again. So the plan's dry run is repeated before a host's
 first task, and again right before the real call. A difference stops the host if no task of the apply can have caused
-it. Any other is named in the summary (see `apply_observer.unshown_changes`).
+it. Any other is named in the summary (see `controller.unshown_changes`).
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.remote import TaskRemote
 
-# `preflight` lists these among the resources that a comparison leaves out on a machine.
+# `preflight` lists these among the resources that a comparison excludes on a machine.
 ALL_TRANSFERS = ResourceId("transfer", "all")
 BUILT_TRANSFERS = ResourceId("transfer", "built")  # those whose source a task may write
 _MAX_SHOWN = 10  # names in one line
@@ -80,7 +80,7 @@ def is_repeatable_push(step: Step, left_out: Collection[ResourceId]) -> bool:
 
 
 async def changed_push(step: Step, context: TaskContext, remote: TaskRemote) -> list[str]:
-    """Repeat the dry run of `step` on a host that the apply has not changed, and say how it differs."""
+    """Repeat the dry run of `step` on a host that the apply has not changed, and return how it differs."""
     if step.transfer is None:
         return []
     args = {**(step.arguments or {}), "src": step.transfer.source, "dest": step.transfer.dest}

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 
 class UnlistedRemovals:
-    """Knows what the hosts of one worker may remove."""
+    """Tracks what the hosts of one worker may remove: what the plan lists, and what this apply has created."""
 
     def __init__(self, approvals: Approvals) -> None:
         self._approvals = approvals
@@ -48,11 +48,9 @@ class UnlistedRemovals:
     async def objection(self, recorder: ItemRecorder, call: RemoteCall, *, hides_values: bool) -> str:
         """Return why `call`, which has no counterpart in the plan, must not be made, or "" if it may."""
         item = recorder.item
-        if (
-            _is_dry_run(recorder, call)
-            or not may_manage(item.task.resolved_action)
-            or self._is_listed_with_arguments(recorder)
-        ):
+        if _is_dry_run(recorder, call) or not may_manage(item.task.resolved_action):
+            return ""
+        if self._is_listed_with_arguments(recorder):
             return ""
         names_resources = call.remote.declares_resources(call.name)
         if not names_resources and not may_destroy(call.args):

@@ -14,46 +14,32 @@ read the variables they set. All other tasks on the host are still checked, and 
 (see `device_commands`).
 
 `UnplannedTasks` tracks those tasks and variables in the controller, and sends them to the worker in an
-`UncheckedRound`. There, `PlanExemption` decides about one task.
+`UncheckedRound`. There, `plan_exemption` decides about one task.
 """
 
 from __future__ import annotations
 
-from contextlib import contextmanager
-from contextvars import ContextVar
-from functools import partial
 from itertools import chain, dropwhile
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import Block
 from pyplay.language.playbook.walk import tasks_of
-from pyplay.language.templating.read_hook import Call, read_plainly
-from pyplay.language.variables.read_watch import watched
 from pyplay.scheduler.state import Frame, HostState, Phase
-from pyplay.state.apply.worker.local_writes import logged_lookup
-from pyplay.state.plan.snapshot.observations import current_result, tells_time, was_rewritten
-from pyplay.state.plan.snapshot.replay import disputed_lines
+from pyplay.state.apply.worker.plan_exemption import IN_HOSTVARS
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterator, Sequence
 
     from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
     from pyplay.state.plan.model.steps import Plan
     from pyplay.tasks.contract.messages import Round, TaskResult
-
-_WATCHING: ContextVar[PlanExemption | None] = ContextVar("exemption", default=None)
-_IN_HOSTVARS = "hostvars."
 
 
 class UnplannedTasks:
@@ -68,7 +54,7 @@ class UnplannedTasks:
                 self._prefixes[name] = prefixes
         # By host, the variables that unchecked tasks have set.
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
-        self._in_hostvars = frozenset[str]()  # those of all hosts, prefixed with `_IN_HOSTVARS`
+        self._in_hostvars = frozenset[str]()  # those of all hosts, prefixed with `IN_HOSTVARS`
         self._hosts = tuple(plan.hosts)
         self._attempted: set[tuple[str, str]] = set()  # by host and address, the tasks that a retried block has run
 
@@ -114,7 +100,7 @@ class UnplannedTasks:
         names = set(_variables_of(task, result))
         if result.skipped and not self._is_unplanned(task, result.host):
             names.update(_variables_of_skipped(task))
-        self._in_hostvars |= {_IN_HOSTVARS + name for name in names}
+        self._in_hostvars |= {IN_HOSTVARS + name for name in names}
         if names:  # a template can also reach any of these variables through `vars` and `hostvars`
             names |= {"vars", "hostvars"}
         may_affect_other_hosts = task.run_once or task.delegate_facts
@@ -125,22 +111,22 @@ class UnplannedTasks:
                 self._prefixes[host].add(_prefix(task.address))
 
     def block_failed(self, host: str, task: Task, state: HostState) -> None:
-        """Note that `task` has failed in a block, although the plan went on there.
+        """Note that `task` has failed in a block, although the plan continued there.
 
         The plan assumed that `task` and the rest of its block set their variables. So a task that reads one of those
         runs unchecked. If their names are not known, as with an include, all of `rescue` and `always` does.
         """
-        cut_off = [task]
+        not_run = [task]
         handling: list[Task] = []  # the tasks of the `rescue` and `always` sections
         # Go outwards through the blocks until one rescues the failure, or no further one has either section.
         frames = list(dropwhile(lambda frame: not frame.block.guarded, _frames_at(task, state)))
         for frame in reversed(frames):
-            cut_off += tasks_of(frame.items[frame.place :])
+            not_run += tasks_of(frame.items[frame.place :])
             handling += tasks_of((*frame.block.rescue, *frame.block.always))
             if frame.phase is Phase.TASKS and frame.block.rescue:
                 break
         names = set[str]()
-        for each in cut_off:
+        for each in not_run:
             names.update(_registered_by(each), _variables_of_skipped(each))
         if handling and names:
             self.add_variables([host], names - {ANY_VARIABLE})
@@ -219,70 +205,3 @@ def _variables_of_skipped(task: Task) -> Iterator[str]:
         yield from task.args
     elif traits.is_include_or_meta or traits.is_include_vars:
         yield ANY_VARIABLE
-
-
-def read_in_apply(
-    call: Call, compute: Callable[[], Any], baselines: Mapping[str, str], *, strict: bool, task_log: str
-) -> Any:
-    """Return the result of a lookup, filter or test, and tell the current task if the plan has had another."""
-    if task_log and call.effects.acts and call.effects.may_read_files:  # as `password` and `pipe`, it may write one
-        compute = partial(logged_lookup, task_log, call, compute)
-    if strict and tells_time(call.question):  # no later time has been reviewed
-        return read_plainly(call, compute)
-    result, is_new = current_result(call, compute, baselines)
-    if is_new and (exemption := _WATCHING.get()) is not None:
-        exemption.new_result = f"the {call.kind} '{short_name(call.name)}' returns another result than in the plan"
-    return result
-
-
-class PlanExemption:
-    """Decides whether one task is exempt from the plan's checks.
-
-    If `unplanned` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
-    reads one of `variables`, or a source that the apply has rewritten.
-
-    `new_result` says so if a lookup has given the task another result than the plan. That matters only if the task
-    then does something else (see `task_checks`).
-    """
-
-    def __init__(self, variables: Collection[str] = (), *, unplanned: bool = False) -> None:
-        self._variables = variables
-        self._own_scope: Scope | None = None  # a read in any other scope is taken to go through `hostvars`
-        self.new_result = ""
-        self._unchecked_paths: set[str] = set()  # those that were read since `disputes` was called
-        self._disputes: list[str] = []
-        self.granted = unplanned or ANY_VARIABLE in variables
-
-    def watching(self, base: Templar) -> Templar:
-        """Return a templar like `base` that grants the exemption when one of the variables is read."""
-        if self.granted or not self._variables:
-            return base
-        self._own_scope = base.scope
-        return watched(base, self._note_read)
-
-    @contextmanager
-    def watching_sources(self, *, strict: bool, writes_here: bool, may_lack_files: bool) -> Generator[None]:
-        """Notice if the block finds other files or results than the plan has assumed."""
-        before = _WATCHING.get()
-        _WATCHING.set(self)
-        listener = partial(self._note_path, may_grant=writes_here and not strict)
-        try:
-            with inputs.watching_paths(listener if writes_here or may_lack_files else None):
-                yield
-        finally:
-            _WATCHING.set(before)
-
-    def _note_path(self, path: str, *, may_grant: bool) -> None:
-        self._unchecked_paths.add(path)
-        self.granted = self.granted or (may_grant and was_rewritten(path))
-
-    def disputes(self) -> list[str]:
-        """Return the lines that stop the host, if the task has read a file that is disputed (see `Replay`)."""
-        paths, self._unchecked_paths = self._unchecked_paths, set()
-        if paths and not self._disputes:
-            self._disputes = disputed_lines(paths)
-        return self._disputes
-
-    def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
-        is_other_scope = scope is not self._own_scope
-        self.granted |= name in self._variables or (is_other_scope and _IN_HOSTVARS + name in self._variables)

@@ -101,7 +101,7 @@ class HostDependencies(ForwardingObserver):
         super().batch_made(batch)
 
     def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
-        """SharedTask the actions for which a condition has selected one host of the play, or one of each batch.
+        """Mark an action as shared if its condition has selected one host of the play, or one of each batch.
 
         An example is `when: inventory_hostname == groups.web[0]`.
         """
