@@ -11,7 +11,7 @@ import pytest
 from pyplay.remote import file_watch
 from pyplay.remote.module_utils.resources.path import observe
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, unpack
-from pyplay.state.apply.observe.task_watch import answer_of
+from pyplay.state.apply.observe.watch_report import parse_report
 
 
 def report_on(directory, change):
@@ -98,7 +98,7 @@ def test_the_content_of_a_report_is_bounded(tmp_path):
     ids=lambda report: report[:30].decode(),
 )
 def test_an_invalid_report_lists_nothing_and_says_so(report):
-    answer = answer_of(report)
+    answer = parse_report(report)
     assert not answer.files
     assert "invalid" in answer.limit
 
