@@ -36,7 +36,7 @@ from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, WATCHES, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.state.calls.examine import JOB_STATUS, Finding, Terms, examine, find_unchanged
-from pyplay.state.lifecycle import ignoring, triggers
+from pyplay.state.lifecycle import ignore_changes, triggers
 from pyplay.state.lifecycle.data_resource import data_finding
 from pyplay.state.lifecycle.item_actions import ItemActions, StopError
 from pyplay.state.plan.model.conditions import truth_of
@@ -119,12 +119,12 @@ class ItemRules:
         self._predictor = predictor
         return replace(
             parts,
-            around_item=(self._run, *parts.around_item),
+            around_item=(self._run_with_rules, *parts.around_item),
             around_attempts=(self._before_attempts, *parts.around_attempts),
-            around_call=(self._call, *parts.around_call),
+            around_call=(self._call_with_rules, *parts.around_call),
         )
 
-    async def _run(self, proceed: RunItem) -> Result:
+    async def _run_with_rules(self, proceed: RunItem) -> Result:
         """Run the item and what follows its success. A failed check or action becomes the item's result."""
         result: Result = {}
         try:
@@ -230,7 +230,7 @@ class ItemRules:
                     hint += "; if this run should trigger a replacement but the next plan has none, add --replace"
                 templar.notices.append(replace(warning, help=hint))
         if rules.ignore_changes is not None:
-            evaluated["ignore_changes"] = ignoring.ignored_options(templar, self._item.task, rules)
+            evaluated["ignore_changes"] = ignore_changes.ignored_options(templar, self._item.task, rules)
 
     def _unmet_requirement(self, rule: str) -> str:
         """Return what this run lacks for `rule` to have an effect: "an apply", "a ledger", or ""."""
@@ -244,7 +244,7 @@ class ItemRules:
 
     # -- around each call ----------------------------------------------------------------------------------------
 
-    async def _call(self, proceed: SendCall, call: RemoteCall) -> Result:
+    async def _call_with_rules(self, proceed: SendCall, call: RemoteCall) -> Result:
         """Make a module call, applying `ignore_changes` and running the `before_*` actions.
 
         Both need to know what the call will change, so the call is first made in check mode.
@@ -257,7 +257,7 @@ class ItemRules:
             return await proceed(call)
         finding = await self._in_check_mode(call)
         managed = _managed(finding)
-        entries = self._entries(managed)
+        entries = self._ledger_entries(managed)
         if ignored and not finding.result.get("failed") and self._already_exists(managed, entries):
             call, finding = await self._without_ignored(ignored, call, finding, entries)
         # An item may make several calls. Only the first one that causes an event runs the actions.
@@ -273,12 +273,12 @@ class ItemRules:
         """Return `call` and its `finding` from check mode, changed so that the `ignored` options cause no update."""
         managed = _managed(finding)
         applied = self._last_applied_arguments(entries, finding)
-        if ignoring.covers(ignored, managed):  # nothing else differs, so the call is recorded but not sent
+        if ignore_changes.covers(ignored, managed):  # nothing else differs, so the call is recorded but not sent
             no_job = {NO_JOB_KEY: True} if self._item.task.async_seconds else {}
             unchanged = _as_unchanged(finding, no_job)
-            call = call._replace(args=ignoring.as_applied(ignored, call.args, applied))
+            call = call._replace(args=ignore_changes.as_applied(ignored, call.args, applied))
             return _with_finding(call, lambda: unchanged), unchanged
-        name, args = ignoring.call_without(ignored, call.name, call.args, managed[0], applied)
+        name, args = ignore_changes.call_without(ignored, call.name, call.args, managed[0], applied)
         call = self._answering_data(call._replace(name=name, args=args))
         if self._rules.action_trigger:  # only triggers need to know what the rewritten call changes
             finding = await self._in_check_mode(call)
@@ -286,18 +286,18 @@ class ItemRules:
 
     def _answering_data(self, call: RemoteCall) -> RemoteCall:
         """Return `call`, changed so that the ledger answers it if its module is DATA."""
-        return _with_finding(call, partial(self._data, call.args)) if call.name == DATA else call
+        return _with_finding(call, partial(self._data_finding, call.args)) if call.name == DATA else call
 
     async def _in_check_mode(self, call: RemoteCall) -> Finding:
         if call.name == DATA:
-            return self._data(call.args)
+            return self._data_finding(call.args)
         blobs = call.options.get("blobs")
         return await examine(call.remote, call.name, call.args, Terms(identify=True), blobs=blobs, check_mode=True)
 
-    def _data(self, args: ModuleOptions) -> Finding:
+    def _data_finding(self, args: ModuleOptions) -> Finding:
         return data_finding(self._recorder, args, replaces=self._replaces, is_recreated=self.is_recreated)
 
-    def _entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
+    def _ledger_entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
         """Return the ledger's entries for those of `resources` that it records."""
         keys = [Key(each.endpoint or self._recorder.machine(), *each.id) for each in resources]
         ledger_view = self._recorder.ledger_view

@@ -162,7 +162,7 @@ class HostDependencies(ForwardingObserver):
         elif result.includes:
             host_tasks.lost_includes[Address(task.address).prefix] = sources | {host}
         if not traits.gathers_facts:
-            self._note_variables(result, None if is_known else sources, is_once=is_once)
+            self._note_variables(result, sources, is_known=is_known, is_once=is_once)
 
     def _is_selected(self, task: Task, result: TaskResult) -> bool:
         """Whether `task` is an action that runs because its condition has selected the host by name."""
@@ -190,13 +190,13 @@ class HostDependencies(ForwardingObserver):
                     )
         return frozenset(sources)
 
-    def _note_variables(self, result: TaskResult, sources: frozenset[str] | None, *, is_once: bool) -> None:
-        """Note the variables that `result` sets. Unless `sources` is None, they are lost."""
+    def _note_variables(self, result: TaskResult, sources: frozenset[str], *, is_known: bool, is_once: bool) -> None:
+        """Note the variables that `result` sets. Unless it `is_known`, they are lost, and `sources` may change them."""
         for owner, variables in _variables_of(result):
             receivers = self._batch_hosts if is_once and owner == result.host else (owner,)
             for each in receivers:
                 tasks = self.hosts[each]
-                if sources is None:
+                if is_known:
                     tasks.lost = {name: lost for name, lost in tasks.lost.items() if name not in variables}
                     continue
                 if is_once:  # a shared task runs as soon as any host of its batch does

@@ -8,8 +8,8 @@ For example, a `stat` follows the command, and then a `file` with `when: not res
 unsettled, as the command may create or remove the path. So the `file` is undecided. If the path exists now, the `file`
 is expected to be skipped.
 
-`reevaluation` makes that second evaluation. `ExpectedItem` makes
-the step's expectation from that, and the present values that later tasks see.
+`reevaluation` makes the second evaluation. From that, `ItemExpectation` makes the step's expectation, and the present
+values that later tasks see.
 
 An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply still checks and does the
 same, and names the unexpected change in its summary.
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from pyplay.state.predict.worker.previewer import Preview
 
 
-class ExpectedItem:
+class ItemExpectation:
     """The item of `probe`, which has been planned as `step`. `answer` is what its action has returned, if it ran."""
 
     def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach, shape: ResultShape) -> None:
@@ -62,7 +62,7 @@ class ExpectedItem:
 
     async def completed_step(self, cause: str) -> Step:
         """Return the step with its expectation and preview. `cause` is the task that has unsettled its probe."""
-        assumptions = Assumptions()
+        assumptions = Assumptions()  # supplies present values, and notes which it has used or `refused` as flawed
         self._outcomes = await self._reevaluation.outcomes(assumptions)
         shown = self._outcomes
         is_outdated = not assumptions.refused.isdisjoint((Flaw.OUTDATED, Flaw.REPLACED))

@@ -35,7 +35,8 @@ from pyplay.state.plan.model.read_only_tasks import leaves_nothing
 from pyplay.state.plan.model.steps import CONTROLLER, Step, Verdict, only_changes_caches, only_refreshes
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.plan.snapshot.replay_keys import ReplayKey
-from pyplay.state.predict.worker.expectation import ExpectedItem
+from pyplay.state.predict.worker.expectation import ItemExpectation
+from pyplay.state.predict.worker.extra_calls import with_probes, with_readable_files, with_revoked_access
 from pyplay.state.predict.worker.item_draft import ItemDraft
 from pyplay.state.predict.worker.planned_conditions import PlannedConditions
 from pyplay.state.predict.worker.planned_lifecycle import PlannedLifecycle
@@ -45,7 +46,6 @@ from pyplay.state.predict.worker.probed_step import conclude_probe
 from pyplay.state.predict.worker.probes import Classification, classify
 from pyplay.state.predict.worker.shown_arguments import with_shown_arguments
 from pyplay.state.predict.worker.signatures import signature_of
-from pyplay.state.predict.worker.undecided_probes import with_probes, with_readable_files, with_revoked_access
 from pyplay.state.predict.worker.undecided_step import leave_undecided, undecided_step
 from pyplay.state.predict.worker.variable_files import add_command
 from pyplay.state.recording.worker.item_recorder import contacts_host, replay_key_name
@@ -169,11 +169,7 @@ class PlannedItem:
         await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
         step = draft.step
         if step is not None and _is_listed_work(step):
-            args = self._item.arguments or {}
-            draft.effects.add_listed(step, args or draft.known_destinations())
-            draft.effects.add_unlisted_files(step, args)
-            self._probe.temporary_paths.add_work(self._item.task, args)
-            draft.step = replace(step, irreversible=self._is_irreversible(step, args))
+            self._add_listed_work(step)
         is_command = step is not None and not step.is_idle and traits_of(step.action).runs_command
         if is_command and self._probe.machine() == CONTROLLER:
             add_command(self._probe.forecasts, self._item.task.label, self._item.arguments or self._item.task.args)
@@ -183,6 +179,15 @@ class PlannedItem:
             draft.step = await with_readable_files(draft.step, self._probe)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
             self.signature = await signature_of(self._recorder, draft.step, self._remote)
+
+    def _add_listed_work(self, step: Step) -> None:
+        """Tell later tasks which files `step` may write, and note whether it can be undone."""
+        draft = self._draft
+        args = self._item.arguments or {}
+        draft.effects.add_listed(step, args or draft.known_destinations())
+        draft.effects.add_unlisted_files(step, args)
+        self._probe.temporary_paths.add_work(self._item.task, args)
+        draft.step = replace(step, irreversible=self._is_irreversible(step, args))
 
     def _mark_variables_if_guessed(self, result: Result) -> None:
         """If `result` holds only as long as an `UNSEEN` task writes nothing, mark the variables that the item sets.
@@ -234,7 +239,7 @@ class PlannedItem:
         step = self._draft.step
         if step is None or (step.settled and predicted is None):  # there is nothing to guess
             return
-        expected = ExpectedItem(step, self._probe, self._draft.answer, self._reach, self._draft.shape)
+        expected = ItemExpectation(step, self._probe, self._draft.answer, self._reach, self._draft.shape)
         if step.verdict not in (Verdict.CONTINGENT, Verdict.FAILURE):  # CONTINGENT: it runs only after a failure
             with self._same_random_values():
                 self._draft.step = await expected.completed_step(self._draft.cause)
@@ -362,9 +367,8 @@ class PlannedItem:
         """Run an action that needs no host, such as `set_fact`. It runs for real unless its arguments are unknown."""
         name = traits_of(call.task.resolved_action).name
         if name == "pause":
-            return {
-                PREDICTED_RESULT_KEY: self._draft.shape.unknown(f"the answer to '{call.task.label}'", changed=False)
-            }
+            reason = f"the answer to '{call.task.label}'"
+            return {PREDICTED_RESULT_KEY: self._draft.shape.unknown(reason, changed=False)}
         unknown = unknown_in(call.args)
         if unknown is not None and name != "set_fact":
             unknown.refuse()

@@ -81,7 +81,7 @@ class PlannedLifecycle:
         ledger_view = self._recorder.ledger_view
         if item.task.lifecycle and item.task.lifecycle.replace_triggered_by is not None and ledger_view is not None:
             # Imported late, because it loads all of `pyplay.scheduler.graph`.
-            from pyplay.state.lifecycle.watching import triggered_replacement, watches_of  # noqa: PLC0415
+            from pyplay.state.lifecycle.replace_triggered_by import triggered_replacement, watches_of  # noqa: PLC0415
 
             evaluate = item.context.evaluator.run
             records = ledger_view.lifecycle

@@ -1,6 +1,6 @@
 """Ask a host what an item would do now, when its unknown values are replaced by their present ones.
 
-A `template` with `when: check.rc == 0` is undecided, but its reader still wants to see the diff that it would make.
+A `template` with `when: check.rc == 0` is undecided, but the plan should still show the diff that it would make.
 
 A preview is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
 check mode, a `wait_for` tests its condition once, and the only commands that run are those that `read_only_tasks`
@@ -31,9 +31,9 @@ from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.conditions import truth_of
 from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
+from pyplay.state.predict.worker.extra_calls import can_ask_host, extra_call, tolerating_errors
 from pyplay.state.predict.worker.item_probe import run_with_known_content
 from pyplay.state.predict.worker.probes import without_known_content
-from pyplay.state.predict.worker.undecided_probes import can_ask_host, extra_call, tolerating_errors
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract.outcome import add_standard_keys
 from pyplay.tasks.interception import intercepted

@@ -80,19 +80,11 @@ def leave_undecided(
         draft, lifecycle, uncertainty, harmless=harmless, open_ended=open_ended, on_device=on_device
     )
 
-    # Tell later tasks what this one may do. Of a host that does not exist yet, not even the facts' names are known.
+    # Of a host that does not exist yet, not even the facts' names are known.
     if open_ended or (action.gathers_facts and draft.probe.forecast.task_with_mark(ABSENT)):
         draft.mark_variables(OPEN_ENDED)
         draft.step = replace(draft.step, open_ended=True)
-    if action.regroups:
-        draft.effects.mark(CONTROLLER, REGROUPS)
-    elif action.gathers_facts or action.is_third_party:  # either may return any fact
-        draft.mark_variables(NEW_FACTS)
-    if not uncertainty.contingent:  # the forecast omits what happens only after a failure, as in `rescue`
-        if harmless:  # it counts as no change, but may still write a file that a later command reads
-            draft.mark_unseen(args)
-        elif action.contacts_host or open_ended:
-            draft.effects.add_possible(args)
+    _tell_later_tasks(draft, args, uncertainty, harmless=harmless, open_ended=open_ended)
 
     may_change = _may_report_change(draft, args, harmless=harmless)
     try:
@@ -101,6 +93,23 @@ def leave_undecided(
         draft.step = replace(draft.step, open_ended=True)
     registered = unknown.derived(defined=is_reached)  # even a skipped task registers a result
     return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: registered}
+
+
+def _tell_later_tasks(
+    draft: ItemDraft, args: ModuleOptions, uncertainty: Uncertainty, *, harmless: bool, open_ended: bool
+) -> None:
+    """Add to the forecast the worst that the undecided item may do."""
+    action = traits_of(draft.item.task.resolved_action)
+    if action.regroups:
+        draft.effects.mark(CONTROLLER, REGROUPS)
+    elif action.gathers_facts or action.is_third_party:  # either may return any fact
+        draft.mark_variables(NEW_FACTS)
+    if uncertainty.contingent:  # the forecast omits what happens only after a failure, as in `rescue`
+        return
+    if harmless:  # it counts as no change, but may still write a file that a later command reads
+        draft.mark_unseen(args)
+    elif action.contacts_host or open_ended:
+        draft.effects.add_possible(args)
 
 
 def undecided_step(
