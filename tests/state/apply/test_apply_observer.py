@@ -13,10 +13,10 @@ from pyplay.ledger.resources.model import Change
 from pyplay.scheduler.state import HostState
 from pyplay.state.apply.controller.apply_observer import (
     ApplyObserver,
-    _is_performed_action,
     _may_have_acted,
     _only_reads,
 )
+from pyplay.state.apply.controller.apply_totals import is_performed_action
 from pyplay.state.apply.controller.unshown_changes import has_planned_values, unshown_changes
 from pyplay.state.apply.worker.task_checks import ApplyOptions
 from pyplay.state.plan.model.replacements import Replacement
@@ -159,7 +159,7 @@ def test_whether_a_task_may_have_changed_its_host(task, done, expected):
     ],
 )
 def test_an_action_counts_if_it_was_carried_out(task, done, check_mode, expected):
-    assert _is_performed_action(make_task(task), result(check_mode=check_mode), done) is expected
+    assert is_performed_action(make_task(task), result(check_mode=check_mode), done) is expected
 
 
 def task_at_a(text="copy:"):
@@ -240,7 +240,8 @@ def test_a_task_that_was_interrupted_before_it_was_sent_has_changed_nothing(begu
 ])  # fmt: skip
 def test_what_the_summary_counts(task, done, changes, actions, failed, successors):
     applier = after(applier_of(), result(*done), task=task)
-    counted = applier.changes, applier.actions, applier.failed_actions, applier.successors["h"]
+    totals = applier.totals
+    counted = totals.changes, totals.actions, totals.failed_actions, totals.successors["h"]
     assert counted == (changes, actions, failed, successors)
 
 
@@ -251,7 +252,7 @@ def test_what_the_summary_counts(task, done, changes, actions, failed, successor
     (step(KEPT, scope="delegate"), 2),
 ])  # fmt: skip
 def test_a_change_that_two_hosts_report_of_one_machine_counts_once(done, count):
-    assert after(applier_of(), result(done), replace(result(done), host="g")).changes.total() == count
+    assert after(applier_of(), result(done), replace(result(done), host="g")).totals.changes.total() == count
 
 
 @pytest.mark.parametrize(("task", "done", "left"), [

@@ -96,7 +96,7 @@ class Finding:
         unsure: Whether the real call would first change something that the prediction depends on. For example, apt may
             refresh its package lists.
         check: The function that validates the resources of this call.
-        machine: The identity of the machine that answered (see `ledger.machines`), if `Terms.identify` asked for it.
+        machine: The identity of the machine that answered (see `ledger.machines`), if `Terms.identify` requested it.
         is_as_approved: Whether the host just confirmed the approved resources, as `Terms.brief` allows.
         ids: The ids of the cloud resources that the call manages, as far as they exist.
         readable_files: For a probe or a contradiction, whether each file of the call is world-readable.

@@ -1,13 +1,13 @@
-"""Observe an apply in the controller, and count what it does on each host.
+"""Observe an apply in the controller, and track what it does on each host.
 
-An apply is an ordinary run with `ApplyObserver` as its observer. Afterwards, `summary` prints what it has counted, and
-`removals` asks it which replaced resources may be removed.
+An apply is an ordinary run with `ApplyObserver` as its observer. Afterwards, `summary` prints what it has collected,
+and `removals` asks it which replaced resources may be removed.
 
 The observer also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
 the conditions of `meta` tasks. It tells the workers which tasks may run unchecked (see `unplanned`). And it knows
 whether anything may have changed. If so, a saved plan cannot be applied again.
 
-The plan holds the predicted steps, and each result brings the actual ones. They are matched by address. A planned
+The plan holds the predicted steps, and each result has the actual ones. They are matched by address. A planned
 change without an actual one is reported as "not applied", and an actual change without a planned one as "not shown".
 """
 
@@ -23,9 +23,9 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
-from pyplay.ledger.resources.model import Change
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.selection import refreshes_inventory
+from pyplay.state.apply.controller.apply_totals import ApplyTotals, is_failed_trigger, is_performed_action
 from pyplay.state.apply.controller.changed_variables import ChangedVariables
 from pyplay.state.apply.controller.observed_summary import ObservedSummary
 from pyplay.state.apply.controller.preflight import Preflight
@@ -57,7 +57,6 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play, Task
     from pyplay.language.templating.conditional import ConditionResult
     from pyplay.language.templating.templar import Templar
-    from pyplay.ledger.resources.model import Resource
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext, TemplarSource
@@ -91,17 +90,13 @@ class ApplyObserver(Observer):
         self.reached_with_triggers: set[Key] = set()  # the resources whose `replace_triggered_by` has been evaluated
 
         # For the summary.
-        self.changes: Counter[Change] = Counter()
-        self.actions = 0
-        self.failed_actions = 0
+        self.totals = ApplyTotals(self._approvals)
         self.failed_steps: set[tuple[str, str]] = set()  # host and address
         self._changed: defaultdict[str, set[str]] = defaultdict(set)  # by host, the addresses for `changed_tasks`
-        self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
         self.contradicted: dict[str, TaskResult] = {}
         self.unshown: defaultdict[str, list[str]] = defaultdict(list)
         self.watched = ObservedSummary()
         self._removal_handlers: set[tuple[str, int]] = set()  # by host and id, the handlers that a prune has notified
-        self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by host and address: steps that ran
         self._items_run: defaultdict[tuple[str, str], set[int]] = defaultdict(set)  # by host and address
 
@@ -271,14 +266,7 @@ class ApplyObserver(Observer):
                 self._has_acted = True
                 self.changed_variables.task_acted(task, result)
             self._preflight.result_received(task, result)
-        planned = self.plan.hosts.get(result.host)
-        # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.
-        is_contradiction = result.halts and (planned is None or planned.status is HostStatus.PLANNED)
-        if is_contradiction:
-            first_contradiction = self.contradicted.setdefault(result.host, result)
-            if first_contradiction is not result:
-                self.stopped_in_always[result.host] = result
-        self._stopped.result_received(result, is_contradiction=is_contradiction)
+        self._note_contradiction(result)
         if self.replacing is not None:
             self.replacing.result_received(task, result)
         for step in steps_of(result):
@@ -287,6 +275,16 @@ class ApplyObserver(Observer):
         self._note_unshown_changes(task, result)
         self.watched.add(task, result)
         self._count_steps(task, result)
+
+    def _note_contradiction(self, result: TaskResult) -> None:
+        planned = self.plan.hosts.get(result.host)
+        # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.
+        is_contradiction = result.halts and (planned is None or planned.status is HostStatus.PLANNED)
+        if is_contradiction:
+            first_contradiction = self.contradicted.setdefault(result.host, result)
+            if first_contradiction is not result:
+                self.stopped_in_always[result.host] = result
+        self._stopped.result_received(result, is_contradiction=is_contradiction)
 
     def _is_unplanned_failure(self, task: Task, result: TaskResult) -> bool:
         """Whether `result` takes its host out of a block, although the plan continued there."""
@@ -297,10 +295,9 @@ class ApplyObserver(Observer):
 
     def _count_steps(self, task: Task, result: TaskResult) -> None:
         """Count the changes and actions of `result` for the summary, and the steps that ran for `not_applied`."""
-        has_failed_trigger = any(_is_failed_trigger(task, step) for step in steps_of(result))
+        has_failed_trigger = any(is_failed_trigger(task, step) for step in steps_of(result))
         for step in steps_of(result):
-            self._count_changes(result.host, step)
-            self._count_actions(task, result, step)
+            self.totals.add(task, result, step)
             if self._is_change(task, result, step):
                 self._changed[result.host].add(step.address)
             if step.verdict is Verdict.FAILURE:
@@ -309,7 +306,7 @@ class ApplyObserver(Observer):
             else:
                 has_run = not step.open_ended  # such a step only says that the task was not checked
             if has_failed_trigger and not has_run:  # the trigger has run, and so has the task if it made its change
-                has_run = _is_failed_trigger(task, step) or any(resource.changes for resource in step.resources)
+                has_run = is_failed_trigger(task, step) or any(resource.changes for resource in step.resources)
             if has_run:
                 self._done[result.host][stable_address(step.address)] += 1
                 if step.arguments is not None:  # `AppliedItem` omits them if the ledger already has the step
@@ -343,29 +340,6 @@ class ApplyObserver(Observer):
         items = self._items_run.get((host, planned.address), ())
         return bool(items) if planned.item == WHOLE_TASK else planned.item in items
 
-    def _count_changes(self, host: str, step: Step) -> None:
-        # Under `create_before_destroy`, the old resource is removed later, if at all. So only the new one counts here.
-        removes_later = step.replacement is not None and step.replacement.change is Change.CREATE_THEN_REMOVE
-        for resource in step.resources:
-            if not self._is_duplicate(host, step, resource):
-                change = resource.change if removes_later else _outcome_of(step, resource)
-                self.changes[change] += 1
-        if removes_later:
-            successors = (each for each in step.resources if step.change_of(each) is Change.CREATE_THEN_REMOVE)
-            self.successors[host] += sum(successor.change is Change.CREATE for successor in successors)
-
-    def _count_actions(self, task: Task, result: TaskResult, step: Step) -> None:
-        is_failed_trigger = _is_failed_trigger(task, step)
-        if is_failed_trigger:
-            self.failed_actions += 1
-        if step.replacement is None:
-            planned = self._approvals.own_steps(result.host, step.address, step.item)
-            is_counted = result.changed or not any(each.harmless for each in planned)  # as in the plan's totals
-            if (is_counted and _is_performed_action(task, result, step)) or is_failed_trigger:
-                self.actions += 1
-        elif step.replacement.removes_first:
-            self.actions += step.replacement.actions
-
     def _note_unshown_changes(self, task: Task, result: TaskResult) -> None:
         """Add a line to `unshown` for each change in `result` that the plan did not show."""
         steps = steps_of(result)
@@ -373,7 +347,7 @@ class ApplyObserver(Observer):
             return
         is_unplanned = any(step.open_ended for step in steps)
         for step in steps:
-            is_action = _is_performed_action(task, result, step)
+            is_action = is_performed_action(task, result, step)
             if not (step.transfer or is_action or any(each.changes for each in step.resources)):
                 continue
             planned = self._approvals.own_steps(result.host, step.address, step.item)
@@ -387,16 +361,6 @@ class ApplyObserver(Observer):
             was_listed = any(each.verdict is Verdict.UNDECIDED and not each.is_expected_idle for each in planned)
             note = " (planned as `?`)" if was_listed else ""
             self.unshown[result.host] += (f"{line}  [{name}]{note}" for line in unshown_changes(step, planned))
-
-    def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:
-        """Whether another host has already reported this change in the same task.
-
-        If several hosts delegate a task to one machine at the same time, each may find the resource missing.
-        """
-        if not resource.changes:
-            return False
-        change = hash((resource.endpoint or step.scope or host, resource.id, resource.change, step.address))
-        return self._first_reporters.setdefault(change, host) != host
 
     def needs_planned_order(self, task: Task) -> bool:
         """Whether the plan expects `task` to fail or to remove an old resource.
@@ -448,26 +412,6 @@ class ApplyObserver(Observer):
                 if done[address] < 0 and step.counts_as_work:
                     remaining.append(step)
         return remaining
-
-
-def _is_performed_action(task: Task, result: TaskResult, step: Step) -> bool:
-    """Whether `step` is an action that has really run. Check mode and `changed_when` only report a change."""
-    if step.verdict is not Verdict.ACTION or result.check_mode:
-        return False
-    if task.changed_when and step.address == task.address and traits_of(task.resolved_action).may_manage:
-        return any(call.changed for call in step.calls)  # the module itself must have reported a change
-    return True
-
-
-def _outcome_of(step: Step, resource: Resource) -> Change:
-    """Return what has happened to a resource. A replacement whose new resource was not made is only a removal."""
-    change = step.change_of(resource)
-    return Change.REMOVE if change is Change.REPLACE and resource.after is None else change
-
-
-def _is_failed_trigger(task: Task, step: Step) -> bool:
-    """Whether `step` is an action of the `action_trigger` of `task`, and has failed."""
-    return bool(task.lifecycle) and step.verdict is Verdict.FAILURE and step.address != task.address
 
 
 def _evaluate_when(templar: Templar, task: Task, view: View) -> ConditionResult:

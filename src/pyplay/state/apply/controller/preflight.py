@@ -138,7 +138,7 @@ class Preflight:
 
     def _note_comparison(self, host: str, comparison: Comparison, new_hosts: Iterable[str]) -> None:
         """Note the mismatches of `host`. One in a delegated `run_once` task stops the other hosts of its play, too."""
-        if comparison.unprobed:  # a later play may bring the password or the address
+        if comparison.unprobed:  # a later play may provide the password or the address
             self._waiting.setdefault(host, set()).update(comparison.unprobed)
         for lines, shared_task in comparison.mismatches:
             self._mismatches[host][lines] = None
@@ -166,17 +166,19 @@ class Preflight:
         if self._handled or self._effects or self._is_rollback or CONTROLLER in comparable_machines:
             for step, _call, resource in observations_of(self._plan.hosts[host], no_refresh=self._no_refresh):
                 machine = step.scope or host
-                effects = effects_by_machine.get(machine)
-                scope = resource.endpoint or self._machine_id(machine)
-                # A bad release may have left a service in a crash loop, so that each reading finds another state.
-                may_crash = self._is_rollback and resource.id.kind == "service"
-                is_made_here = machine == CONTROLLER and _is_made_by_apply(resource)
-                is_changed_by_apply = (scope, resource.id) in self._handled or (
-                    effects and effects.may_affect(resource)
-                )
-                if is_made_here or may_crash or is_changed_by_apply:
+                if self._may_have_changed(resource, machine, effects_by_machine.get(machine)):
                     left_out.add((machine, resource.id))
         return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out), self._has_begun)
+
+    def _may_have_changed(self, resource: Resource, machine: str, effects: Forecast | None) -> bool:
+        """Whether `resource` is allowed to differ from the plan by now. `effects` is the apply's work on `machine`."""
+        if machine == CONTROLLER and _is_made_by_apply(resource):
+            return True
+        # A bad release may have left a service in a crash loop, so that each reading finds another state.
+        if self._is_rollback and resource.id.kind == "service":
+            return True
+        scope = resource.endpoint or self._machine_id(machine)
+        return (scope, resource.id) in self._handled or bool(effects and effects.may_affect(resource))
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round] | None:
         """If `task` is the one that stops the hosts that differ, return its rounds. Otherwise return None."""
@@ -230,7 +232,7 @@ def _is_probed(step: Step) -> bool:
 
 def _stop_after_facts(iterator: PlayIterator, stop: Task, hosts: Sequence[str]) -> None:
     """Make the task `stop` the next of `hosts`. They gather their facts first, which other hosts may need."""
-    routes: dict[str, tuple[int, ...]] = {}  # the indexes of each host's tasks in the new block
+    routes: dict[str, tuple[int, ...]] = {}  # by host, its tasks in the new block: 0 gathers facts, and 1 stops it
     gathering = stop
     for host in hosts:
         after, task = iterator.peek(host)

@@ -130,16 +130,17 @@ def _advice_lines(project: Project, observer: ApplyObserver) -> Iterator[str]:
 
 def _format_counts(observer: ApplyObserver, code: int) -> str:
     """Return the totals of an apply whose tasks ended with `code`, such as "2 created, 1 updated"."""
+    totals = observer.totals
     counts: dict[str, int] = {}
     for verb, kinds in _CHANGES_BY_VERB.items():
-        counts[verb] = sum(observer.changes[kind] for kind in kinds)
+        counts[verb] = sum(totals.changes[kind] for kind in kinds)
     # Under `create_before_destroy`, a new resource counts as a replacement only if the old one is to be removed.
-    replaced = sum(count for host, count in observer.successors.items() if not observer.keeps_old_resources(host, code))
+    replaced = sum(count for host, count in totals.successors.items() if not observer.keeps_old_resources(host, code))
     counts["created"] = max(0, counts["created"] - replaced)
     counts["replaced"] += replaced
     changes = ", ".join(f"{count} {verb}" for verb, count in counts.items() if count)
-    failed = f" ({observer.failed_actions} failed)" if observer.failed_actions else ""
-    return with_actions(changes, observer.actions) + failed
+    failed = f" ({totals.failed_actions} failed)" if totals.failed_actions else ""
+    return with_actions(changes, totals.actions) + failed
 
 
 def _unshown_lines(observer: ApplyObserver) -> Iterator[str]:

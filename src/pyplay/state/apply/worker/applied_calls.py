@@ -1,8 +1,9 @@
 """Send each module call of an item together with its planned call, so that the host can compare the two.
 
-The plan may say that a `copy` takes `/etc/motd` from content A to B. The host looks before it writes. If it finds C, it
-changes nothing and reports a contradiction, which stops the host. Most items make one call, but copying a tree makes
-one for each path. A call that the plan does not have is sent without a comparison, but see `unlisted_removals`.
+For example, the plan says that a `copy` changes `/etc/motd` from content A to B. The host reads the file before it
+writes. If it finds C, it changes nothing and reports a contradiction, which stops the host. Most items make one call,
+but copying a tree makes one for each path. A call that the plan does not have is sent without a comparison, but see
+`unlisted_removals`.
 """
 
 from __future__ import annotations
@@ -182,7 +183,7 @@ class AppliedCalls:
             raise self._halt
 
     def strict_lines(self, step: Step) -> list[str]:
-        """Return an explaining line if the host stops at `step` only because of the playbook and `--strict`."""
+        """Return a line that explains why, if the host stops at `step` only because of the playbook and `--strict`."""
         if self._apply_options.strict and self._approvals.may_be_caused_by_playbook(self._item.host, step):
             return [CAUSED_BY_PLAYBOOK]
         return []

@@ -120,9 +120,8 @@ class AppliedItem:
         # The ledger has already recorded this step, so a minimal step is enough. Drift needs a command's `creates`.
         is_recorded = self._calls.is_in_ledger and not traits_of(self._item.task.resolved_action).runs_command
         if is_recorded and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
-            return (
-                Step(address=self._item.task.address, scope=self._recorder.claimant.machine, ending=Ending(inert=True)),
-            )
+            machine = self._recorder.claimant.machine
+            return (Step(address=self._item.task.address, scope=machine, ending=Ending(inert=True)),)
         steps = self._recorder.steps()
         planned = self._calls.step
         if self._transfer is not None and self._transfer.changes:

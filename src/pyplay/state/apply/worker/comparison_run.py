@@ -294,29 +294,45 @@ class ComparisonRun:
             self._unprobed.add(machine)
             return
         probes: dict[int, Mapping[ResourceId, Resource]] = {}  # by the id of a call, so that each is repeated once
-        matching: list[Step] = []  # of those that the work of other hosts may affect later
+        matching: list[Step] = []  # the steps that match now, but that the work of other hosts may affect later
         for observation in observations:
-            resource_id = observation.resource.id
-            if observation.step.undecided.probes and observation.call.binding != machine_identity.get("binding"):
+            step = observation.step
+            key = machine, observation.resource.id
+            if step.undecided.probes and observation.call.binding != machine_identity.get("binding"):
                 continue  # the plan has probed another machine: a task has yet to set the address
-            current = None if observation.resource.endpoint else by_name.get(resource_id)
-            differences = observation.differences_from(current) if current else []
-            # What cannot be probed again here is left to the task's own check.
-            can_probe = observation.resource.change is not Change.READ and not observation.call.failed
-            needs_probe = current is None or (not differences and observation.is_undecided_by(current))
-            if needs_probe and can_probe and observation.step.route:
-                if id(observation.call) not in probes:
-                    probes[id(observation.call)] = await self._probe_again(observation)
-                current = probes[id(observation.call)].get(resource_id)
-                differences = observation.differences_from_probe(current) if current else []
-            if current and not differences and may_follow_other_hosts(observation.step):
-                matching.append(observation.step)
-            if current and self._may_be_done_by_other_host(observation.step) and observation.is_done_in(current.before):
+            current, differences = await self._current_state(observation, by_name, probes)
+            if current is None:  # it is left to the task's own check
                 continue
-            if differences and (machine, resource_id) not in self._mismatches:
-                self._mismatches[machine, resource_id] = await self._mismatch(remote, observation, differences)
+            if not differences and may_follow_other_hosts(step):
+                matching.append(step)
+            if self._may_be_done_by_other_host(step) and observation.is_done_in(current.before):
+                continue
+            if differences and key not in self._mismatches:
+                self._mismatches[key] = await self._mismatch(remote, observation, differences)
         for step in matching:
             self._terms.approvals.confirm(self._host, step)
+
+    async def _current_state(
+        self,
+        observation: Observation,
+        by_name: Mapping[ResourceId, Resource],
+        probes: dict[int, Mapping[ResourceId, Resource]],
+    ) -> tuple[Resource | None, list[str]]:
+        """Return the resource of `observation` as it is now, if it can be read, and how it differs from the plan.
+
+        If the resources that were read `by_name` do not tell, repeat the planned call, and cache that in `probes`.
+        """
+        step, call, planned = observation
+        current = None if planned.endpoint else by_name.get(planned.id)
+        differences = observation.differences_from(current) if current else []
+        can_probe = planned.change is not Change.READ and not call.failed and step.route
+        needs_probe = current is None or (not differences and observation.is_undecided_by(current))
+        if not (needs_probe and can_probe):
+            return current, differences
+        if id(call) not in probes:
+            probes[id(call)] = await self._probe_again(observation)
+        current = probes[id(call)].get(planned.id)
+        return current, observation.differences_from_probe(current) if current else []
 
     def _may_be_done_by_other_host(self, step: Step) -> bool:
         return step.follows_other_hosts and self._work.has_begun and not self._terms.strict
