@@ -7,9 +7,9 @@ Suppose that an apply runs a task that writes `/etc/motd` on web1:
 3. `intent_writer` writes an intent before the call is sent. After a crash, `recovery` would look for the change.
 4. `ledger_view` turns the call into a report, which travels to the controller with the result (`attachments`).
 5. There, `ledger_recorder` writes the entry with the task's claim, and `intent_closer` deletes the intent.
-6. `read_records` stores what was read for the claim, and `last_declared` which run has wanted it.
-7. At the end, `refresh` reads the file once more, so that drift is measured from how the apply has left it.
-   For the file of a skipped task, it compares with what `first_reading` has found before the apply.
+6. `read_records` stores what was read for the claim, and `last_declared` which run declared it.
+7. At the end, `refresh` reads the file once more, so that drift is measured from the state after the apply.
+   For the file of a skipped task, it compares with what `first_reading` found before the apply.
 
 Removals later act on these records, so they must not claim too much.
 """

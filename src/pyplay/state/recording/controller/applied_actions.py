@@ -29,11 +29,12 @@ if TYPE_CHECKING:
 
 
 def is_action(step: Step) -> bool:
-    """Whether `step` runs something other than a handler that manages no resource, such as a command or a wait."""
+    """Whether `step` is an action: it manages no resource, like a command or a wait, and is not a handler."""
     traits = traits_of(step.action)
     if step.keywords.handler or traits.name == "tempfile":
         return False
-    if step.verdict not in (Verdict.UNDECIDED, Verdict.NONE) or step.settled:
+    has_reliable_verdict = step.settled or step.verdict not in (Verdict.UNDECIDED, Verdict.NONE)
+    if has_reliable_verdict:
         return step.verdict is Verdict.ACTION
     is_undescribed = traits.is_third_party and not (step.managed or step.outlook.preview)
     return traits.runs_command or traits.waits or is_undescribed or restarts(step.arguments or {})
@@ -65,7 +66,9 @@ class AppliedActions:
         """Return one `Action` for each task and delegate among `steps`."""
         actions: dict[tuple[str, str], Action] = {}
         for step in steps:
-            action = self._by_step.get(id(step)) or self._by_step.setdefault(id(step), self._action_of(step))
+            if id(step) not in self._by_step:
+                self._by_step[id(step)] = self._action_of(step)
+            action = self._by_step[id(step)]
             actions.setdefault((action.address, action.delegate), action)
         return list(actions.values())
 

@@ -1,7 +1,8 @@
-"""Note what the earlier tasks of an apply, such as commands, have written to a resource before its own task changes it.
+"""Mark the reports of resources that an earlier task of the same apply, such as a command, has already written to.
 
-No removal may make that readable again, and no rollback may take it for the state before the apply. A command may write
-outside the watched directories. But the plan has seen each path before the command ran.
+The state that such a report calls "before" is not the state before the apply. A rollback must not restore it, and a
+removal must not make its content readable again. A command may write outside the watched directories, so the report is
+compared with the plan, which saw each path before any command ran.
 """
 
 from __future__ import annotations
@@ -35,6 +36,8 @@ class CommandFiles:
         self._changes = changes
 
     def _planned_after_command(self, host: str) -> dict[ResourceId, Resource]:
+        """Return the resources of the steps from the first command on that were missing, or have `FOUND` undo data."""
+
         def is_no_command(step: Step) -> bool:
             return not (traits_of(step.action).runs_command and step.verdict in (Verdict.ACTION, Verdict.UNDECIDED))
 
@@ -43,10 +46,12 @@ class CommandFiles:
         return {each.id: each for each in resources if each.before is None or FOUND in each.kept}
 
     def _first_observations(self, host: str) -> dict[Key, Resource]:
+        """Return each resource as the first step that names it found it."""
         steps = reversed(self._plan.hosts.get(host, HostPlan()).steps)
         return {key_of(host, step, each): each for step in steps for each in (*step.outlook.preview, *step.managed)}
 
     def _is_interim(self, host: str, report: Report) -> bool:
+        """Whether the task of `report` changed a resource that was no longer as the plan found it."""
         if not report.resource.changes or (planned := self._first_seen(host).get(report.key)) is None:
             return False
         seen, found = own_attributes(planned.before), report.resource.before

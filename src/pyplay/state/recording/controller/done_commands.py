@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class Conditions:
-    """Tells which tasks ran only because of a state that may have passed. Drift cannot say that those would run."""
+    """Finds the tasks whose conditions depend on the host's state. Drift cannot predict whether those would run."""
 
     def __init__(self) -> None:
         self._includes: defaultdict[str, set[str]] = defaultdict(set)  # by host: the addresses of such includes
@@ -37,11 +37,11 @@ class Conditions:
         if task is None or result.skipped:
             return False
         reads = (read for _, read in reads_of(result).conditions)
-        is_own = any(read.kind == STATE or read.source == TASK or read.name == "ansible_local" for read in reads)
-        if is_own and result.includes:
+        reads_state = any(read.kind == STATE or read.source == TASK or read.name == "ansible_local" for read in reads)
+        if reads_state and result.includes:
             self._includes[result.host].add(task.address)
-        is_included = any(map(Address(task.address).is_inside, self._includes.get(result.host, ())))
-        return is_own or is_included or task.kind is TaskKind.HANDLER
+        is_in_such_include = any(map(Address(task.address).is_inside, self._includes.get(result.host, ())))
+        return reads_state or is_in_such_include or task.kind is TaskKind.HANDLER
 
 
 def command_paths_of(stack: str, host: str, step: Step, secrets: SecretTexts) -> Iterator[CommandPath]:

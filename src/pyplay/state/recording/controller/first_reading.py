@@ -1,8 +1,8 @@
 """Before an apply, read the resources that its tasks will not check, such as the files of a skipped task.
 
-Say that a task writes `app.conf` only on the first install, and a command edits that file in every apply. The command's
-edit is the apply's own change, and no drift. An edit by hand before the apply must stay drift. Only a reading from
-before the apply tells the two apart.
+For example, a task writes `app.conf` only on the first install, and a command edits that file in every apply. The
+command's edit is the apply's own change, and not drift. A manual edit before the apply must remain drift. Only a
+reading from before the apply tells the two apart.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 def read_unchecked(project: Project, ledger: Ledger, stack: str, plan: Plan) -> dict[Key, Intact]:
     """Return what has not drifted of each resource that `plan` may change without checking it.
 
-    A resource that cannot be read is left out, so that any change of it counts as drift.
+    A resource that cannot be read is omitted, so that any change of it counts as drift.
     """
     logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
     for host, host_plan in plan.hosts.items():
@@ -62,8 +62,9 @@ def read_claims(
         answers = call_hosts(project, ledger, readers) if readers else {}
     for machine, answer in answers.items():
         if isinstance(answer, MachineState) and not answer.is_replaced:
-            read = (request for key, request in requests[machine].items() if key in answer.observed)
-            yield from ((request.entry, request.claim, answer) for request in read)
+            for key, request in requests[machine].items():
+                if key in answer.observed:
+                    yield request.entry, request.claim, answer
 
 
 def unchecked_claims(
@@ -83,7 +84,9 @@ def unchecked_claims(
     for machine, view in each_scope(ledger, logins, Entries.NAMED):
         own_logins = logins[machine]
         for entry in view.named_entries(machine).values():
-            for claim in entry.claims if entry.reading and entry.is_readable else ():
+            if not (entry.reading and entry.is_readable):
+                continue
+            for claim in entry.claims:
                 is_task = not (claim.implied or claim.handler)
                 is_reachable = claim.machine == machine and (claim.host, claim.route.get("ansible_user")) in own_logins
                 listing = listings.get((entry.key, claim.claimant))
@@ -101,6 +104,7 @@ def may_change_files(step: Step) -> bool:
 
 
 def _intact_part(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Intact:
+    """Return the attributes and files of `entry` that have not drifted, according to `answer`."""
     drifted = changed_since_apply(entry, own_attributes(answer.observed[entry.key]))
     is_missing = answer.observed[entry.key] is None and kind_of(entry.key.kind).is_container
     if EXISTS in drifted:

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class FirstScans(ForwardingObserver):
-    """Adds the scans to `baselines`. The workers of `guard` make them."""
+    """Has the workers of `guard` scan the machines of each batch, and adds the scans to `baselines`."""
 
     def __init__(self, observer: Observer, plan: Plan, guard: LoginGuard, baselines: BaselineUpdate) -> None:
         super().__init__(observer)
@@ -36,10 +36,14 @@ class FirstScans(ForwardingObserver):
         super().batch_began(context, play, iterator, hosts)
         routes: defaultdict[str, list[JsonObject]] = defaultdict(list)
         callers: dict[str, str] = {}  # by machine: a host whose tasks reach it
-        for host in filter(self._plan.hosts.__contains__, hosts):
+        for host in hosts:
+            if host not in self._plan.hosts:
+                continue
             steps = [step for step in self._plan.hosts[host].steps if Address(step.address).is_inside(play.address)]
             # One change may lead to others that the plan cannot know, such as those of a handler.
-            for step in steps if any(may_change_files(step) or step.open_ended for step in steps) else ():
+            if not any(may_change_files(step) or step.open_ended for step in steps):
+                continue
+            for step in steps:
                 if step.route or may_change_files(step):
                     routes[step.scope or host].append(step.route)
                     callers.setdefault(step.scope or host, host)

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 
 class IntentCloser:
-    """Closes the intents of `run`, by what has happened since the last write. The caller fills in the attributes.
+    """Closes the intents of `run` whose items have ended since the last write. The caller fills in the attributes.
 
     Attributes:
         scopes: The scopes whose intents are to be reviewed.
@@ -107,7 +107,7 @@ class IntentCloser:
             return False
         if not was_unanswered and _item_of(intent) in self.unstarted:
             return True
-        # The call may never have arrived. If somebody then creates the resource by hand, recovery would take it for
+        # The call may never have arrived. If somebody then creates the resource by hand, recovery would record it as
         # pyplay's, and `destroy` would remove it.
         creates_resource = intent.before is None
         return creates_resource and entry.claims[0].host in self.disconnected

@@ -1,4 +1,4 @@
-"""Record the inputs from which each task last changed its host, so that no older plan rolls that change back.
+"""Record the inputs from which each task last changed its host, so that no older plan reverts that change.
 
 For example, you save a plan that deploys release 2 with a command, and a colleague then applies release 3. No resource
 shows that, so only this record makes your plan stale.
@@ -29,7 +29,7 @@ _Changes = tuple[LastChange, ...]
 
 
 class LastChanges:
-    """The record for `stack`, as the apply of `plan` uses it. The methods raise LedgerError.
+    """Checks and updates the last changes of `stack` for the apply of `plan`. The methods raise LedgerError.
 
     `inputs` is the digest of the plan's inputs, and `fingerprint` that of its file, or "".
     """
@@ -115,7 +115,8 @@ class LastChanges:
     ) -> _Changes:
         """Return the `changes` of `host` after `run` has changed the tasks at `addresses`.
 
-        A recorded task that is not among the `existing` ones may have been renamed, and so changes with any new task.
+        A recorded task that is not among the `existing` ones may have been renamed. So if a new task is changed, such a
+        task counts as changed too.
         """
         signatures = self._signatures(host)
         recorded = {task for change in changes for task in change.tasks or ()}
@@ -135,7 +136,7 @@ class LastChanges:
         return (*remaining, LastChange(run, serial, self._fingerprint, self._keyed(self._inputs), tasks))
 
     def _with_same_inputs(self, change: LastChange, signatures: Mapping[str, str]) -> set[str]:
-        """Return the tasks of `change` that have the same inputs in the plan: all of them, or all that they use."""
+        """Return the tasks of `change` for which the plan has the same project inputs, or the same signature."""
         tasks = change.tasks or {}
         if change.inputs == self._keyed(self._inputs):
             return set(tasks)

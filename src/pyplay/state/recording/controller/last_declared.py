@@ -1,9 +1,9 @@
-"""Record which run last wanted each resource, so that no older plan or checkout removes it.
+"""Record which run last declared each resource, so that no older plan or checkout removes it.
 
-Say that you save a plan that prunes `blog.conf`, and a colleague then applies a playbook that still has the file. That
-changes nothing in the file's entry, so only this record shows that your plan is out of date.
+For example, you save a plan that prunes `blog.conf`, and a colleague then applies a playbook that still has the file.
+That changes nothing in the file's entry, so only this record shows that your plan is out of date.
 
-A run counts as wanting every claim of its hosts, except those that its plan has found ended. It need not report the
+A run counts as declaring every claim of its hosts, except the orphans that its plan found. It need not report the
 resource: a task with `when: not installed.stat.exists` does so only once.
 
 So the document is small: for each host it has the last run, and only the claims that this run did not declare.
@@ -61,33 +61,33 @@ class LastDeclared:
 
 
 def is_given_up(ledger: Ledger, entry: LedgerEntry, needs_task: bool) -> bool:  # noqa: FBT001  # a callback
-    """Whether no task wants a changed resource any more, and it has made way, as an old release does for a new one.
+    """Whether a change of `entry` is not drift, because it is obsolete, like an old release that a new one overwrote.
 
-    With `needs_task`, only a task could object to the change, so it is enough that none wants the resource.
+    With `needs_task`, the change matters only to a task that declares the resource, so it is enough that none does.
     """
-    return (needs_task and _is_unwanted(ledger, entry)) or _is_superseded(ledger, entry)
+    return (needs_task and _is_undeclared(ledger, entry)) or _is_superseded(ledger, entry)
 
 
-def _is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
-    """Whether the last runs have found that no task wants `entry` any more."""
-    return all(_is_unwanted_claim(ledger, claim) for claim in entry.claims)
+def _is_undeclared(ledger: Ledger, entry: LedgerEntry) -> bool:
+    """Whether the last runs found that no task declares `entry` any more."""
+    return all(_is_undeclared_claim(ledger, claim) for claim in entry.claims)
 
 
-def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
-    """Whether a run that has not been undone has found that no task wants `claim`."""
-    wanted = LastDeclared(ledger, claim.stack)
-    if not wanted.has_ended(claim):
+def _is_undeclared_claim(ledger: Ledger, claim: Claim) -> bool:
+    """Whether a run that has not been undone found that no task declares `claim`."""
+    last_declared = LastDeclared(ledger, claim.stack)
+    if not last_declared.has_ended(claim):
         return False
     runs = [run for run in read_runs(ledger) if run.stack == claim.stack and claim.host in run.seen and not run.reverts]
-    last_wanting = wanted.of(claim.host, claim.order).name
-    later_runs = takewhile(lambda run: run.name != last_wanting, reversed(runs))
+    declaring_run = last_declared.of(claim.host, claim.order).name
+    later_runs = takewhile(lambda run: run.name != declaring_run, reversed(runs))
     return any(not run.undone for run in later_runs)
 
 
 def _is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
-    """Whether `entry` is an archive, a line or the like that no task wants, in whose place a later run has written.
+    """Whether `entry` is an archive, a line or the like that no task declares, and that a later run has overwritten.
 
-    Its own tasks may have done so, as when a release was tried once with `-e`. They then no longer want it either.
+    If its own tasks overwrote it, as when a release was tried once with `-e`, they no longer declare it either.
     """
     kind = kind_of(entry.key.kind)
     if not (kind.saves_nothing or kind.is_part):
@@ -101,16 +101,16 @@ def _is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
             if other.key.kind == entry.key.kind:
                 successors.update(claim.claimant for claim in other.claims if not claim.implied)
     is_replaced = not kind.is_part and all(claim.claimant in successors for claim in entry.claims)
-    return has_successor and (is_replaced or _is_unwanted(ledger, entry))
+    return has_successor and (is_replaced or _is_undeclared(ledger, entry))
 
 
 def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
-    """Yield a message for each resource that `plan` would remove as unwanted, although a newer run has wanted it."""
+    """Yield a message for each resource that `plan` would remove as an orphan, although a newer run declared it."""
     if plan.ledger is None:
         return
-    last_wanted = LastDeclared(ledger, plan.ledger.stack)
+    last_declared = LastDeclared(ledger, plan.ledger.stack)
     for removal in _orphan_removals(plan):
-        runs = (last_wanted.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
+        runs = (last_declared.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
         if newer := next((run for run in runs if run.serial > plan.ledger.serial), None):
             yield f"{removal.entry.shown} was still declared in the newer run {newer.name}"
 

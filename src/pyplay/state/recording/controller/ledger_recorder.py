@@ -62,9 +62,12 @@ _MAX_WRITE_DELAY = 0.5  # seconds
 class MachineTracker:
     """Collects the machines that a run contacts, without writing to the ledger. Planning uses this class directly.
 
-    `ledger_view` is for the workers' mode. `machines` holds the first machine identity under each name.
-    That identity's binding is `MIXED` if another machine has answered under the name, too. `log` gets what the
-    controller itself reads during the run. `renewals` gets every result, and writes the run's read records.
+    Attributes:
+        ledger_view: The ledger as the workers see it.
+        machines: The first identity under each name. Its binding is `MIXED` if another machine has answered there too.
+        renewals: Receives every result, and writes the run's read records.
+
+    `log` receives what the controller itself reads during the run.
     """
 
     def __init__(self, ledger_view: LedgerView, log: ReadLog | None = None) -> None:
@@ -117,7 +120,8 @@ class LedgerRecorder(MachineTracker):
         is_partial: Whether an apply has an option such as `--tags`.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
         result_listeners: Called with each result.
-        before_closing: Called before intents are deleted. Until then, the intents stand for pending handlers.
+        revised: Gets a host and one of its reports. Returns the report to record.
+        before_closing: Called before intents are deleted. Until then, only the intents record the pending handlers.
         items_from: Gets a host, a task's id and a loop position. Returns the address and key of the items from there.
         awaited: The claims for the changes that async jobs with `poll: 0` are expected to make, by resource key.
     """
@@ -190,7 +194,7 @@ class LedgerRecorder(MachineTracker):
     def taint_triggered(self, decided: Collection[Key] = ()) -> None:
         """Taint the resources whose `replace_triggered_by` this run has fired. Raises LedgerError.
 
-        An apply has already `decided` whether to replace some resources. Those are left out.
+        The resources in `decided` are excluded: the apply has already decided whether to replace them.
         """
         if self.reported:
             update(self._ledger, partial(self._writer.triggers.tainting_transaction, decided))
@@ -220,11 +224,10 @@ class LedgerRecorder(MachineTracker):
             raise LedgerError(list(notes.error))
         if result.notify and not result.failed and notes.intent_scopes:
             return  # the scheduler has yet to notify the handlers, and until then only the intents record them
-        if (
-            len(self._pending_reports) >= _MAX_PENDING_REPORTS
-            or time.monotonic() - self._last_write > _MAX_WRITE_DELAY
-            or (result.failed and notes.intent_scopes)  # a crash must not leave the intents of a failed call behind
-        ):
+        is_full = len(self._pending_reports) >= _MAX_PENDING_REPORTS
+        is_overdue = time.monotonic() - self._last_write > _MAX_WRITE_DELAY
+        has_failed_intents = result.failed and notes.intent_scopes  # a crash must not leave those behind
+        if is_full or is_overdue or has_failed_intents:
             self.flush()
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:

@@ -1,4 +1,4 @@
-"""What some runs have changed in all, and the state that each resource had before them. That is a rollback's goal."""
+"""Compute the net changes of some runs, and each resource's state before them. A rollback restores that state."""
 
 from __future__ import annotations
 
@@ -25,9 +25,12 @@ if TYPE_CHECKING:
 
 
 class Goal(NamedTuple):
-    """The changes of one resource, oldest first, each with its undo data.
+    """The changes of one resource, from which follows the state that a rollback must restore.
 
-    It `was_wiped` if a directory above it, or the lines in it, went first. Its earlier state is then unknown.
+    Attributes:
+        records: The changes, oldest first.
+        undo_data: The undo data of each of them.
+        was_wiped: Whether a directory above it, or the lines in it, were removed first. Its earlier state is unknown.
     """
 
     records: Sequence[ChangeRecord]
@@ -53,7 +56,7 @@ class Goal(NamedTuple):
 
     @property
     def is_interim(self) -> bool:
-        """Whether the first change has found what an earlier task of its own run had left, such as a command."""
+        """Whether the first change found a state that an earlier task of the same run, such as a command, had left."""
         return INTERIM in self.undo_data[0]
 
     @property
@@ -91,8 +94,10 @@ class Goal(NamedTuple):
     @property
     def has_lost_contents(self) -> bool:
         """Whether the runs have removed a directory that existed before them, and that was not empty."""
-        removals = (data for each, data in zip(self.records, self.undo_data, strict=True) if _removes_directory(each))
-        return self.state is not None and any("directory" not in data for data in removals)
+        if self.state is None:
+            return False
+        pairs = zip(self.records, self.undo_data, strict=True)
+        return any(_removes_directory(record) and "directory" not in data for record, data in pairs)
 
     def is_met_by(self, actual: Attributes | None) -> bool:
         """Whether a resource with the attributes `actual` is as it was before the runs."""
@@ -103,16 +108,16 @@ class Goal(NamedTuple):
 
 
 class NetChanges:
-    """The changes that each run in `hosts_by_run` has made for the hosts that are given there.
+    """The changes that each run in `hosts_by_run` made for the hosts that are listed for it.
 
     Attributes:
         records: Their records in order, without those that were undone, or that another run has since overwritten.
         entries: What the ledger has now in the scopes of their resources.
         undone: The claims of the changes that the ledger no longer has, as after an undo.
         actions: The entries of their actions, such as commands.
-        goals: The resources that they have changed, and not changed back.
-        emptied: The directories that they have removed with their contents, and made again.
-        transient: The resources that one of them has changed and changed back, as a drain does.
+        goals: The resources that they have changed, and not restored.
+        emptied: The directories that they have removed with their contents, and created again.
+        transient: The resources that one of them has changed and then restored, as a drain does.
         superseded: Those of `goals` that another run has changed since.
     """
 
@@ -122,19 +127,21 @@ class NetChanges:
         scopes = {each.entry.key.scope for each in changes}
         self.entries = entries = {key: entry for scope in scopes for key, entry in ledger.entries(scope).items()}
         chains = _chains(changes, entries, hosts_by_run)
-        current = {id(each) for chain in chains.values() for each in chain}
-        dropped = {id(each) for each in changes} - current
-        self.records = [each for each in records if id(each) not in dropped]
-        missing = (each for each in changes if each.entry.key not in entries and each.entry.attributes is not None)
-        self.undone = [each.entry.claims[0] for each in (*missing, *(each for each in changes if id(each) in dropped))]
+        current_ids = {id(each) for chain in chains.values() for each in chain}
+        current = [each for each in changes if id(each) in current_ids]
+        dropped = [each for each in changes if id(each) not in current_ids]
+        dropped_ids = set(map(id, dropped))
+        self.records = [each for each in records if id(each) not in dropped_ids]
+        missing = [each for each in changes if each.entry.key not in entries and each.entry.attributes is not None]
+        self.undone = [each.entry.claims[0] for each in missing + dropped]
         self.actions = [each.entry for each in records if each.entry.key.kind == ACTION]
 
         by_run: defaultdict[str, list[ChangeRecord]] = defaultdict(list)
         for change in changes:
             by_run[change.entry.run].append(change)
-        unchanged = _changed_back(each for each in changes if id(each) in current)
-        self.transient = unchanged.union(*map(_changed_back, by_run.values()))
-        wiped = _wiped(each for each in changes if id(each) in current)
+        unchanged = _without_net_change(current)
+        self.transient = unchanged.union(*map(_without_net_change, by_run.values()))
+        wiped = _wiped(current)
         goals = [Goal(own, [_undo_data(ledger, each) for each in own], key in wiped) for key, own in chains.items()]
         self.goals = {goal.key: goal for goal in goals if goal.key not in unchanged}
         self.emptied = [goal for goal in goals if goal.key in unchanged and goal.has_lost_contents]
@@ -155,9 +162,11 @@ def _undo_data(ledger: Ledger, record: ChangeRecord) -> JsonObject:
 
 
 def _records_of(ledger: Ledger, run: str, hosts: Collection[str]) -> Iterator[ChangeRecord]:
-    moves = moves_since(ledger, run) if hosts else ()
-    for record in ledger.changes(run) if hosts else ():
-        record = move_change(record, moves)  # noqa: PLW2901
+    if not hosts:
+        return
+    moves = moves_since(ledger, run)
+    for stored in ledger.changes(run):
+        record = move_change(stored, moves)
         if (claims := record.entry.last_claims) and claims[0].host in hosts:
             yield record
 
@@ -183,10 +192,10 @@ def _is_by_other_run(entry: LedgerEntry, earlier: ChangeRecord, runs: Collection
     return entry.run > earlier.entry.run and entry.run not in runs
 
 
-def _changed_back(changes: Iterable[ChangeRecord]) -> set[Key]:
-    """Return the resources that are left as they were.
+def _without_net_change(changes: Iterable[ChangeRecord]) -> set[Key]:
+    """Return the resources that end up as they were before `changes`.
 
-    What was in a temporary directory has gone with it. One host's edits of a file may also cancel each other.
+    The contents of a temporary directory are deleted with it. One host's edits of a file may also cancel each other.
     """
     by_key: defaultdict[Key, list[ChangeRecord]] = defaultdict(list)
     by_file: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)
@@ -222,7 +231,7 @@ def _wiped(changes: Iterable[ChangeRecord]) -> set[Key]:
             edited.add((key.scope, key.id.file))
         if _removes_directory(change):
             emptied[key.scope].add(f"{key.identity}/")
-    return {key for key in is_wiped if is_wiped[key]}
+    return {key for key, was_wiped in is_wiped.items() if was_wiped}
 
 
 def _removes_directory(change: ChangeRecord) -> bool:

@@ -1,11 +1,11 @@
-"""Make an entry's new reading from its old one and from what its host has answered. Nothing here reads or writes.
+"""Compute an entry's new reading from its old one and from its host's answer. This module does no I/O.
 
-Only a task that has run has made sure of its resource. So a reading takes from the host what those tasks manage, and
-what the run has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
-It also takes what `first_reading` has found intact, because any difference in that has arisen during the apply.
+A resource is verified only by a task that has run. So a reading takes from the host only what those tasks manage, and
+what the run has reported as its own change. Otherwise, an apply with `--tags` would accept every manual edit.
+It also takes what `first_reading` found intact, because any difference in that arose during the apply.
 
-Say that one task manages the content of `app.conf`, and another its mode. If only the first has run, the new reading
-has the content that was found, and the old mode. A `chmod` by hand then still shows as drift.
+For example, one task manages the content of `app.conf`, and another its mode. If only the first has run, the new
+reading has the content that was found, and the old mode. A manual `chmod` then still shows as drift.
 """
 
 from __future__ import annotations
@@ -85,7 +85,7 @@ class OwnChanges:
                     self._changed_below[written.rstrip("/")].update(names)
 
     def add_written_tree(self, paths: Iterable[str]) -> None:
-        """Note that the files at `paths` were written anew."""
+        """Note that the files at `paths` were rewritten in full."""
         for path in paths:
             self._changed[path].update(_ALL)
 
@@ -146,7 +146,7 @@ class TreeTasks(NamedTuple):
 class Intact(NamedTuple):
     """The `attributes` of a resource, and the `files` of its manifest, that had not drifted when the apply began.
 
-    `is_whole` says that no attribute had. `is_missing` says that the host lacked the resource, or all of its files.
+    `is_whole` is true if no attribute had drifted, and `is_missing` if the host lacked the resource or all its files.
     """
 
     attributes: frozenset[str] = frozenset()
@@ -171,9 +171,8 @@ def new_state(
     file = entry.key.id.file
     # The attributes to take from the host.
     names = {name for claim in ran for name in claim.watched} | intact.attributes
-    is_checked = (
-        bool(ran) or intact.is_whole
-    )  # whether to take from the host, too, that the resource exists or does not
+    # Whether to take from the host, too, that the resource exists or does not.
+    is_checked = bool(ran) or intact.is_whole
     if entry.key.kind == "path":
         names |= own.changed_attributes(file, (expected or {}).get("content"))
         if file in own.removed:  # a removal updates the entry's attributes, but not its old reading
@@ -195,20 +194,19 @@ def new_state(
 
 
 def state_after_failure(entry: LedgerEntry, state: Attributes | None, lost: Attributes) -> Attributes | None:
-    """Return `state` without what a failed run has left behind, which no task and no earlier apply has vouched for.
+    """Return `state` without the values that a failed run left behind, and that no task or earlier apply confirms.
 
     `lost` has the former values of the attributes that a failed call has changed. The entry has their new values.
     """
     recorded, expected = entry.attributes, expected_state(entry)
     if state is None or recorded is None:
-        is_vouched_for = state in (recorded, expected)
-        return state if is_vouched_for else recorded
-    vouched = {name: value for name, value in state.items() if value == (expected or {}).get(name)}
-    return {**recorded, **vouched, **lost}
+        return state if state in (recorded, expected) else recorded
+    confirmed = {name: value for name, value in state.items() if value == (expected or {}).get(name)}
+    return {**recorded, **confirmed, **lost}
 
 
 def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked: Collection[str]) -> list[str]:
-    """Return the groups of a user as they were `found`, apart from those that a task manages which has not run."""
+    """Return the groups of a user as they were `found`. Those that a skipped task manages stay as `expected`."""
     watched = {name for claim in entry.claims for name in claim.watched}
     if "groups" in watched:
         return sorted(groups_of(expected) | (watched_groups(checked) & groups_of(found)))
@@ -255,7 +253,7 @@ def _file_state(earlier: FileState | None, tree: TreeState, path: str, names: Co
 def altered_files(
     old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact
 ) -> tuple[bool, list[str]]:
-    """Return whether files of a tree have changed after their task, and those that no earlier apply has shown."""
+    """Return whether files of a tree changed after their task, and the paths that no earlier apply has listed."""
     if not tasks.listings:
         changed = [path for path in changed_files(old or {}, tree.states) if path in intact.files]
         return bool(changed), changed

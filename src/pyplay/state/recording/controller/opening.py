@@ -143,10 +143,11 @@ def locks_of(project: Project, ledger: Ledger, operation: str) -> Locks:
 
     If `operation` names a stack, `Holder.stack` must know the words before that name.
     """
-    timeout = project.request.lock_timeout or 0
-    return Locks(
-        ledger, operation, timeout=timeout, on_wait=lambda text: write_err(project.secrets.mask(printable(text)) + "\n")
-    )
+
+    def show_waiting(text: str) -> None:
+        write_err(project.secrets.mask(printable(text)) + "\n")
+
+    return Locks(ledger, operation, timeout=project.request.lock_timeout or 0, on_wait=show_waiting)
 
 
 def check_key(ledger: Ledger) -> None:

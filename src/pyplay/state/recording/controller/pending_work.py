@@ -35,7 +35,10 @@ if TYPE_CHECKING:
 
 
 class LedgerWork:
-    """The `LedgerBackend` in the ledger and stack that `opening` yields. Its methods raise LedgerError."""
+    """Implements `LedgerBackend` for the ledger and stack that `opening` yields. The methods raise LedgerError.
+
+    `OptionalLedgerWork` in `commands.unrecorded` overrides `_read` and `_write`.
+    """
 
     def __init__(self, project: Project, opening: Callable[[], AbstractContextManager[tuple[Ledger, str]]]) -> None:
         self._project = project
@@ -84,7 +87,8 @@ class LedgerWork:
             self.delete(host, work.key)
         row = WorkKey(work.key, self._project.identities.mark(host))
         self._pending[host][work.key] = work
-        self._rows[host, work.key][row] = self._unsaved[str.__str__(host)][row] = work.value
+        self._rows[host, work.key][row] = work.value
+        self._unsaved[str.__str__(host)][row] = work.value
 
     def delete(self, host: str, key: str) -> None:
         """Clear the work that `of` has under `key`."""
@@ -158,7 +162,7 @@ def tasks_to_load(pending: Mapping[str, Iterable[PendingWork]]) -> set[str]:
 
 
 def loaded_tasks(ledger: Ledger, stack: str, since: str = "") -> set[str]:
-    """Return the `task_key` of each task on whose change another has acted, in the run `since` or a later one."""
+    """Return the `task_key` of each task whose change another task acted on, in the run `since` or a later one."""
     return {key for run in read_runs(ledger) if run.stack == stack and run.name >= since for key in run.loaded or ()}
 
 

@@ -1,4 +1,4 @@
-"""Have a plan say what it does about the drift that its probes cannot see, so that it agrees with `pyplay drift`.
+"""Warn in a plan of the drift that its probes cannot see, so that the plan agrees with `pyplay drift`.
 
 The probe of an archive says only that the files differ from it, and not which side has changed. A skipped task is not
 probed at all. So those resources are read, and compared with their readings.
@@ -77,7 +77,7 @@ def _unpacked_again(ledger: Ledger, steps: list[tuple[str, Step]]) -> dict[Key, 
 def _skipped(
     ledger: Ledger, stack: str, plan: Plan, steps: list[tuple[str, Step]], tasks: Iterable[Task]
 ) -> Iterator[tuple[LedgerEntry, Claim]]:
-    """Yield the resources that no step will look at, although the playbook still declares them."""
+    """Yield the resources that no step will check, although the playbook still declares them."""
     logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
     for host, _ in planned_hosts(plan):
         logins[host].add((host, None))
@@ -97,7 +97,9 @@ def _skipped(
     running = {(host, step.address) for host, step in steps}
     for entry, claim in unchecked_claims(ledger, stack, plan, logins):
         may_run = entry.key in reached or (claim.host, claim.address) in undecided or claim.host in open_ended
-        # A false condition makes an orphan, too. But here its task is gone, has dropped the item, or is pruned.
+        # A false condition also makes an orphan. That one counts as skipped, unless it is pruned, its task is gone, or
+        # its task runs without the item.
         is_dropped = plan.orphans.prunes or claim.address not in addresses or (claim.host, claim.address) in running
-        if not (may_run or (is_dropped and (claim.host, claim.order) in orphans)):
+        is_abandoned = is_dropped and (claim.host, claim.order) in orphans
+        if not (may_run or is_abandoned):
             yield entry, claim

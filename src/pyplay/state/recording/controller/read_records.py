@@ -1,7 +1,7 @@
-"""Store which inputs a run had when it asked for a resource, so that a later prune notices if one is missing.
+"""Store which inputs a run had when it declared a resource, so that a later prune notices if one is missing.
 
 A read record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each
-claim has the record of the last run that asked for the resource. Such a run is said to renew the claim, even if it
+claim has the record of the last run that declared the resource. Such a run is said to renew the claim, even if it
 changes nothing.
 
 A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
@@ -160,10 +160,10 @@ class Renewals:
         self._checkout = checkout
         self._distinct: dict[TaskReads, TaskReads] = {}  # so that hosts share equal values
         self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host, or under _ALL_HOSTS
-        self._asked_for: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
+        self._declared: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
         # By scope, the `Claim.order` of the claims that keep their older records. That includes the claims which this
-        # run has pruned, since an undo may bring them back.
-        self._not_asked_for: defaultdict[str, set[int]] = defaultdict(set)
+        # run has pruned, since an undo may restore them.
+        self._not_renewed: defaultdict[str, set[int]] = defaultdict(set)
 
     def add(self, task: Task, result: TaskResult) -> None:
         """Collect the reads and claims of `result`."""
@@ -176,12 +176,12 @@ class Renewals:
         if notes is None:
             return
         for report in notes.reports:
-            self._asked_for[report.key.scope].add(hash((report.key, report.claim.claimant)))
+            self._declared[report.key.scope].add(hash((report.key, report.claim.claimant)))
         for key, claimant in notes.confirmed:  # claims that the ledger holds already
-            self._asked_for[key.scope].add(hash((key, claimant)))
+            self._declared[key.scope].add(hash((key, claimant)))
 
     def write(self) -> None:
-        """Write this run's read records, after the claims that it has asked for. Raises LedgerError."""
+        """Write this run's read records, once its claims have been written. Raises LedgerError."""
         update(self._ledger, self._transaction)
 
     def _transaction(self) -> Transaction:
@@ -200,14 +200,14 @@ class Renewals:
         superseded: dict[str, list[Renewal]] = {}
         for scope, view in self._scopes():
             stored = RENEWALS.stored(view, stack_and_host(self._stack, scope))
-            older, claims_asked_for = self._take_out_asked_for(view, scope, stored.value)
+            older, renewed_claims = self._split_renewed(view, scope, stored.value)
             renewals: list[Renewal] = []
-            # A claim that was not asked for may still be wanted, by a task that has moved into a role or got another
-            # condition. So its record gains the sources of this run.
+            # A claim that this run did not report may still be declared, by a task that has moved into a role or got
+            # another condition. So its record gains the sources of this run.
             for renewal in older:
                 reads = read_set_of(self._reads_for(renewal.host))
                 renewals.append(renewal._replace(reads=add_merged_reads(renewal.reads, reads)))
-            for host, claims in claims_asked_for.items():
+            for host, claims in renewed_claims.items():
                 reads_name = add_reads(read_set_of(self._reads_for(host)))
                 renewals.append(Renewal(self._run, checkout, host, claims, reads_name, tasks_name, regrouped))
             stored.write(renewals, transaction)
@@ -223,32 +223,32 @@ class Renewals:
         """Yield the stack's scopes, each with a view that has its records, and its entries if this run needs them."""
         for group in in_groups(self._ledger.scopes(self._stack)):
             records = {RENEWALS.key(stack_and_host(self._stack, scope)) for scope in group}
-            selection = Selection(self._asked_for.keys() & group, Entries.WITHOUT_MEMBERS, documents=records)
+            selection = Selection(self._declared.keys() & group, Entries.WITHOUT_MEMBERS, documents=records)
             view = prefetched(self._ledger, selection)
             for scope in group:
                 yield scope, view
 
-    def _take_out_asked_for(
+    def _split_renewed(
         self, view: Ledger, scope: str, records: list[Renewal]
     ) -> tuple[list[Renewal], Mapping[str, list[int]]]:
         """Return what remains of the older `records` of `scope`, and by host the claims that get a new one."""
-        if scope not in self._asked_for:
+        if scope not in self._declared:
             return records, {}
         with_record = claims_of(records)
-        asked_for = defaultdict[str, list[int]](list)
-        not_asked_for = self._not_asked_for[scope]
+        renewed = defaultdict[str, list[int]](list)
+        not_renewed = self._not_renewed[scope]
         for entry in view.entries_without_members(scope).values():
-            not_asked_for.update(claim.order for claim in entry.ended)
-            has_unasked_groups = _has_unasked_groups(entry)
+            not_renewed.update(claim.order for claim in entry.ended)
+            has_undeclared_groups = _has_undeclared_groups(entry)
             for claim in entry.claims:
-                was_asked_for = hash((entry.key, claim.claimant)) in self._asked_for[scope]
-                needs_older_record = has_unasked_groups and claim.order in with_record
-                if was_asked_for and not needs_older_record:
-                    asked_for[claim.host].append(claim.order)
-                    not_asked_for.discard(claim.order)
+                was_declared = hash((entry.key, claim.claimant)) in self._declared[scope]
+                needs_older_record = has_undeclared_groups and claim.order in with_record
+                if was_declared and not needs_older_record:
+                    renewed[claim.host].append(claim.order)
+                    not_renewed.discard(claim.order)
                 else:
-                    not_asked_for.add(claim.order)
-        return restricted_to(records, not_asked_for), asked_for
+                    not_renewed.add(claim.order)
+        return restricted_to(records, not_renewed), renewed
 
     @cached_property
     def _controller_reads(self) -> Mapping[str, set[Read]]:
@@ -300,14 +300,14 @@ def _with_other_reads(old: Sequence[Renewal], new: Sequence[Renewal]) -> list[Re
 
 
 def _is_stored(read: Read) -> bool:
-    """Whether a later prune compares `read`. An undefined variable counts, so that it is not taken for a new typo."""
+    """Whether a later prune compares `read`. An undefined variable counts, so that it does not look like a new typo."""
     return read.kind not in (read_log.STATE, read_log.HOST, read_log.LOOP_ITEM.kind) and read.source != read_log.MAGIC
 
 
-def _has_unasked_groups(entry: LedgerEntry) -> bool:
-    """Whether `entry` is a user who was given groups that no task asks for any more.
+def _has_undeclared_groups(entry: LedgerEntry) -> bool:
+    """Whether `entry` is a user who was given groups that no task declares any more.
 
-    A prune may take those back, and needs the record of the run that did ask for them.
+    A prune may revoke those, and needs the record of the run that declared them.
     """
     if entry.key.kind != "user" or "groups" in entry.secret or not entry.run:  # without `run`, nothing was ever changed
         return False

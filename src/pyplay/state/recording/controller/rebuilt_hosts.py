@@ -17,12 +17,12 @@ if TYPE_CHECKING:
 
 
 def forget_rebuilt(ledger: Ledger, stack: str, hosts: Collection[str] | None) -> None:
-    """Record that `hosts` do not lack `stack`, or with None, that no host does. Raises LedgerError."""
+    """Clear the mark that `stack` must run again on the rebuilt `hosts`, or on all with None. Raises LedgerError."""
     edit_records(ledger, stack, no_longer_rebuilt(hosts))
 
 
 def findings_of_rebuilt(project: Project, ledger: Ledger, stack: str, hosts: Collection[str]) -> Iterator[Finding]:
-    """Yield for the status which other playbooks than those of `stack` must still run on `hosts`."""
+    """Yield a finding for `pyplay status` for each playbook of another stack that must run again on `hosts`."""
     for record in read_records(ledger, None):
         other, host = record.stack, record.host
         if record.rebuilt_since and host in hosts and other != stack:

@@ -127,13 +127,13 @@ class Recording:
         record_sources(self.ledger, self._sources)
 
     def want(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> None:
-        """Record that the run, which has begun, wants all that is recorded for `hosts`, except for `unwanted`.
+        """Record that the run, which has begun, declares all claims of `hosts` except the `unwanted` ones.
 
         An older plan or checkout then cannot prune those resources (see `last_declared`).
         """
-        update(self.ledger, lambda: Transaction(put=[self._wanted(hosts, unwanted)]))
+        update(self.ledger, lambda: Transaction(put=[self._last_declared(hosts, unwanted)]))
 
-    def _wanted(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> Document:
+    def _last_declared(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> Document:
         run = DeclaringRun(self.run, self.ledger.serial(), self._checkout._replace(root=""))
         return LastDeclared(self.ledger, self.stack).after(run, hosts, unwanted)
 
@@ -150,8 +150,8 @@ class Recording:
         def build_transaction() -> Transaction:  # another controller may trim the run at any time
             fields.update(RunFields(ended=now(), seen=recorder.seen, changed=recorder.changed))
             ended = amended(self.ledger, self.run, **fields)
-            wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
-            return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
+            declared = [self._last_declared(recorder.seen.keys())] if wants_all else []
+            return Transaction(put=[ended, *declared, *adding_secrets(self.ledger, self._secrets)])
 
         update(self.ledger, build_transaction)
 
@@ -159,8 +159,8 @@ class Recording:
 def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
     """Record that the project `owner` uses `stack`.
 
-    Raises LedgerError if the stack is another project's, or if the ledger has another key. A regular run is
-    only warned of the key, because playbooks must work without the ledger.
+    Raises LedgerError if the stack is another project's, or if the ledger has another key. A regular run (`is_plain`)
+    is only warned of the key, because playbooks must work without the ledger.
     """
     check_stack(project, ledger, stack, owner)
     problem = key_problem(ledger)
@@ -173,7 +173,5 @@ def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_p
     if not problem:
         record_key(ledger)
     if is_new:
-        write_err(
-            one_line(f"Created the workspace {ledger.workspace}; `pyplay ledger workspaces` lists all workspaces.")
-            + "\n"
-        )
+        message = f"Created the workspace {ledger.workspace}; `pyplay ledger workspaces` lists all workspaces."
+        write_err(one_line(message) + "\n")

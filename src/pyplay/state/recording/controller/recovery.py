@@ -1,8 +1,8 @@
 """Recover from an interrupted apply, by checking on the hosts which of its intended changes were made.
 
-Say that the controller is killed while a host creates `/srv/app`. The next apply would find the directory, take it for
-somebody else's, and never remove it. So the open intents are compared with the hosts first. A change that was made is
-recorded as pyplay's, and its handlers become pending.
+For example, the controller is killed while a host creates `/srv/app`. The next apply would find the directory, record
+it as pre-existing, and never remove it. So the open intents are compared with the hosts first. A change that was made
+is recorded as pyplay's, and its handlers become pending.
 """
 
 from __future__ import annotations

@@ -1,15 +1,15 @@
 """Read an apply's resources once more at its end, and record how it leaves them (see `ledger.readings`).
 
-Say that a task writes `app.conf`, and a later `shell` task appends a line. If the ledger knew only what the task wrote,
-every drift check would list that line. So the file is read again, and its state at the end is what counts as normal.
+For example, a task writes `app.conf`, and a later `shell` task appends a line. If the ledger knew only what the task
+wrote, every drift check would list that line. So the file is read again, and its final state is the expected one.
 
-Nothing tells the work of that task from somebody's edit at the same time. So the apply lists whatever differs from a
-task's own result, once. From then on it is no drift.
+The command's change looks the same as a manual edit at the same time. So the apply lists, once, whatever differs from a
+task's own result. From then on it is not drift.
 
-What a failed run leaves behind, such as a dead service, does not count as normal.
+What a failed run leaves behind, such as a dead service, does not become the expected state.
 
-`Refresh` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then asks
-the hosts. `record` writes the new readings, which `new_readings` works out.
+`Refresh` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then reads
+the hosts. `record` writes the new readings, which `new_readings` computes.
 """
 
 from __future__ import annotations
@@ -89,8 +89,8 @@ class _Contact(NamedTuple):
 class _SecretWrites:
     """Decides, from the readings at the end of a run of `stack`, which files may hold a secret that no task rendered.
 
-    Say that a task writes `app.conf`, and a `shell` task with `no_log` then appends a token. The file's digest at the
-    end is not the one that the first task has reported. The file's entry therefore gets the marker `SECRET_TEXT`, so
+    For example, a task writes `app.conf`, and a `shell` task with `no_log` then appends a token. The file's final
+    digest is not the one that the first task reported. The file's entry therefore gets the marker `SECRET_TEXT`, so
     that no diff shows the line.
     """
 
@@ -110,7 +110,7 @@ class _SecretWrites:
         return self._has_private_task or bool(self._project.secrets)
 
     def markers_of(self, entry: LedgerEntry, observed: Attributes | None, own: OwnChanges) -> tuple[str, ...]:
-        """Return `entry.secret`, which now hides the file's text if lines have come in that no task has rendered."""
+        """Return `entry.secret`, with markers that hide the file's text if it has lines that no task rendered."""
         if not self.are_in_use or SECRET_TEXT in entry.secret:
             return entry.secret
         is_path = entry.key.kind == "path"
@@ -129,20 +129,20 @@ class _SecretWrites:
     ) -> Iterable[Document]:
         """Return the documents which say that the stack's files on `machine` are checked (see `ledger.secret_runs`).
 
-        A file is left out unless a task that writes it `has_checked` its content.
+        A file counts as unchecked unless a task that writes it `has_checked` its content.
         """
-        left_out: list[LedgerEntry] = []
+        unchecked: list[LedgerEntry] = []
         for entry in entries:
             writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
             if writers and not any(has_checked(entry.key, claim) for claim in writers):
-                left_out.append(entry)
-        return with_stack_checked(view, machine, self._stack, left_out)
+                unchecked.append(entry)
+        return with_stack_checked(view, machine, self._stack, unchecked)
 
 
 class Refresh:
     """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
 
-    `refreshes` is false under `--no-refresh`. The apply has then not looked at what it calls unchanged.
+    `refreshes` is false under `--no-refresh`, where the apply does not check the resources that it reports unchanged.
     `intact` is the result of `first_reading`, and `baselines` has those of `first_scans`.
     """
 
@@ -155,7 +155,7 @@ class Refresh:
         self.baselines = BaselineUpdate(project.settings, ledger)
 
         # Filled by `add`, while the tasks run.
-        # By resource and `Claim.claimant`: the tasks that have made it right or found it so, each with the
+        # By resource and `Claim.claimant`: the tasks that have changed or verified it, each with the
         # `Resource.listing` that it has reported.
         self._ran: defaultdict[Key, dict[tuple[str, ...], str]] = defaultdict(dict)
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
@@ -178,7 +178,7 @@ class Refresh:
         self._answers: dict[str, object] = {}  # by machine: its `MachineState`, or a failure
 
         # Filled by `record`.
-        self._succeeded: Collection[str] = ()  # the hosts that have come through all their tasks
+        self._succeeded: Collection[str] = ()  # the hosts that have completed all their tasks
         self._altered: dict[str, list[str]] = {}  # by machine: the names of what has changed after its task
 
     # -- what the run has done -----------------------------------------------------------------------------------
@@ -192,16 +192,16 @@ class Refresh:
         contact = _Contact(result.host, result.delegate or result.host, result.task_id)
         is_conditional = self._conditions.may_turn_false(self._project.loader.tasks.get(result.task_id), result)
         for step in steps_of(result):
+            machine = step.scope or result.host
             if traits_of(step.action).runs_command:
-                self._contacts[step.scope or result.host, result.host] = contact
+                self._contacts[machine, result.host] = contact
                 self._has_acted |= bool(self.intact)  # even if the task has `changed_when: false`
             if step.route and not result.unreachable:
-                self._contacts.setdefault((step.scope or result.host, result.host), contact)
-                self._routes[step.scope or result.host][result.host, dumps(step.route)] = step.route
-            for path in (
-                () if is_conditional else command_paths_of(self._stack, result.host, step, self._project.secrets)
-            ):
-                self._command_paths[path.machine].append(path)
+                self._contacts.setdefault((machine, result.host), contact)
+                self._routes[machine][result.host, dumps(step.route)] = step.route
+            if not is_conditional:
+                for path in command_paths_of(self._stack, result.host, step, self._project.secrets):
+                    self._command_paths[path.machine].append(path)
         if (notes := notes_of(result)) is None:
             return
         if self._refreshes:
@@ -263,8 +263,9 @@ class Refresh:
         self, removals: Iterable[Removal], scans: Iterable[BaselineUpdate], guard: LoginGuard | None
     ) -> None:
         """Read the machines over new connections, after the `scans` and `removals`."""
-        for machine, earlier in (pair for each in scans for pair in each.earlier.items()):
-            self.baselines.earlier[machine] += earlier
+        for scan in scans:
+            for machine, earlier in scan.earlier.items():
+                self.baselines.earlier[machine] += earlier
         for key in (removal.key for removal in removals):
             self._has_acted = True
             if key.kind == "cron":
@@ -294,9 +295,8 @@ class Refresh:
         for machine, paths in command_paths.items():
             self._choose_contact(machine, machine, paths[0].host)
         scanners = self._scanners(requests)
-        machines = [
-            name for name in sorted({*requests, *command_paths, *scanners}) if may_read(name) and name not in self._busy
-        ]
+        candidates = sorted({*requests, *command_paths, *scanners})
+        machines = [name for name in candidates if may_read(name) and name not in self._busy]
         # If nothing was changed, a repeated call would only find what its task has just found.
         readers = apply_readers(self._ledger, {name: requests[name] for name in machines}, probes=self._has_acted)
         return {
@@ -312,12 +312,13 @@ class Refresh:
         routes = defaultdict(list, {name: [each.claim.route for each in own] for name, own in requests.items()})
         for machine, used in self._routes.items():
             routes[machine] += used.values()
-            self._choose_contact(machine, machine, next(reversed(used))[0])
+            last_host, _ = next(reversed(used))
+            self._choose_contact(machine, machine, last_host)
         is_watched = self._watches_controller(requests.get(CONTROLLER, ()))
         return self.baselines.last_scanners(routes, passing=() if is_watched else [CONTROLLER])
 
     def _watches_controller(self, requests: Iterable[Request]) -> bool:
-        """Whether the controller is to get a baseline. Most playbooks only pass through it, as to call an API."""
+        """Whether the controller gets a baseline. Most playbooks use it only to reach other things, such as an API."""
         watched = self._project.settings.watched_directories
         contacts = (contact for (scope, _), contact in self._contacts.items() if scope == CONTROLLER)
         if watched != WATCHED_BY_DEFAULT and any(contact.target == contact.host for contact in contacts):
@@ -353,7 +354,7 @@ class Refresh:
         claim = deciding_claim(entry, None)  # the claim whose call and route are used to read the resource
         if claim is None:
             return None
-        if not (ran or key in self.intact):  # then only if another task has changed its file, or one in its tree
+        if not (ran or key in self.intact):  # read it only if another task changed its file, or one in its tree
             is_affected = own and (own.may_concern(key.id.file) or self._has_changed_file_in(view, entry))
             if not is_affected:
                 return None
@@ -406,7 +407,7 @@ class Refresh:
     def record(self, succeeded: Collection[str] = ()) -> list[str]:
         """Write what has been read to the ledger. Return the lines that the operator must see.
 
-        `succeeded` are the hosts that have come through all their tasks.
+        `succeeded` are the hosts that have completed all their tasks.
         """
         self._succeeded = set(succeeded)
         notes = defaultdict[str, list[str]](list)
@@ -421,9 +422,8 @@ class Refresh:
             notes[f"{phrase}. See the setting watched_directories."].append(machine)
         for machine, answer in answers.items():
             if isinstance(answer, DirectCallFailure):
-                notes[
-                    f"the final state check failed, so this run's changes may be reported as drift: {answer.reason}"
-                ].append(machine)
+                note = f"the final state check failed, so this run's changes may be reported as drift: {answer.reason}"
+                notes[note].append(machine)
             elif names := self._altered.get(machine):
                 notes[f"{_NO_DRIFT}: {join_names(names, _MAX_NAMES)}"].append(machine)
         mask = self._project.secrets.mask
@@ -441,7 +441,7 @@ class Refresh:
     def command_paths_edit(self, succeeded: Collection[str], *, is_partial: bool) -> Edit:
         """Return the edit that records the paths which make commands of the hosts in `succeeded` unnecessary.
 
-        `is_partial` says that the run has left out tasks, whose paths must stay.
+        `is_partial` says that the run has omitted tasks, whose paths must stay.
         """
         states = {machine: answer for machine, answer in self._answers.items() if isinstance(answer, MachineState)}
         unread = {
@@ -506,7 +506,7 @@ class Refresh:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own, intact)
         if has_failed and ran:
             state = state_after_failure(entry, state, self._lost.get(key, {}))
-        # Unmet: its task would change it again at once, or that is unknown. Drift then does not go by that task's call.
+        # Unmet: its task would change it again at once, or that is unknown. Drift then ignores that task's call.
         is_unmet = key in answer.unmet or has_read_failed
         if not ran or has_failed:
             is_unmet = old.is_unmet
@@ -520,13 +520,13 @@ class Refresh:
             tasks = self._tasks[key]
             is_altered, paths = altered_files(earlier, tree, tasks, own, intact)
             if has_failed and not all(own.has_reported(path, tree.states.get(path)) for path in paths):
-                return replace(entry, reading="")  # drift then compares the files with what the task wants
+                return replace(entry, reading="")  # drift then compares the files with what the task declares
             is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
             if paths and is_secret:
                 altered.add(_name_of(entry))
             else:
                 altered.update(paths)
-            if not tasks.listings:  # no task has written the files anew, so an earlier alteration is still there
+            if not tasks.listings:  # no task has rewritten the files, so an earlier alteration is still there
                 is_altered |= old.is_altered
             manifest = new_manifest(earlier or {}, tree, tasks, own, intact)
             digest = old.manifest if manifest == earlier else store_manifest(view.codec, manifest, transaction)

@@ -1,9 +1,11 @@
-"""Choose the runs that a rollback takes back, and the revision with which it does so on each host.
+"""Choose the runs that a rollback reverts, and the revision that it applies on each host.
 
 A *release* is an apply that had a new revision or changed a resource, together with its canaries and the failed
-attempts before it. Any other earlier apply stays, even if it was partial. A rollback is never a release: on the hosts
-that it has `returned`, it and the runs that it `takes_back` cancel each other. If it has left a remainder, they do so
-only once another apply follows, so that a repeated rollback does not go further back.
+attempts before it. Any other earlier apply stays, even if it was partial.
+
+A rollback is never a release. On the hosts in its `RunRecord.returned`, it and the runs that it reverted
+(`RunRecord.takes_back`) cancel each other. If it could not revert everything, they do so only once another apply
+follows, so that a repeated rollback does not go further back.
 """
 
 from __future__ import annotations
@@ -29,9 +31,9 @@ if TYPE_CHECKING:
 
 
 class _Attempt(NamedTuple):
-    """A `run` on those of its `hosts` from which no rollback has taken it back.
+    """A `run`, and those of its `hosts` on which it has not been rolled back.
 
-    It `is_new` if one of them had another revision before, or none.
+    `is_new` is true if one of them had another revision before, or none.
     """
 
     run: RunRecord
@@ -45,17 +47,17 @@ class _Attempt(NamedTuple):
 
     @property
     def completed(self) -> set[str]:
-        """The hosts to which it has brought its revision."""
+        """The hosts on which it has applied its revision in full."""
         return set() if self.has_failed else self.hosts.difference(self.run.incomplete)
 
 
 class Subject:
-    """What a rollback takes back, among the `runs` of one stack.
+    """The runs that a rollback reverts, among the `runs` of one stack.
 
     Attributes:
-        taken: The hosts of each run that is taken back, by its name. A run that is cancelled already has none.
+        taken: The hosts of each run that is reverted, by its name. A run that is cancelled already has none.
         release: The newest apply of the release, unless a run is `named`.
-        named: The run to which the user has asked to return, if any.
+        named: The run that the user has named as the target, if any.
         selection: The options that select the tasks of the rollback, such as `tags`.
     """
 
@@ -69,19 +71,24 @@ class Subject:
         release: RunRecord | None = None,
         named: RunRecord | None = None,
     ) -> None:
-        self._ledger, self.runs, self.taken = ledger, runs, taken
-        self.release, self.named = release, named
+        self._ledger = ledger
+        self.runs = runs
+        self.taken = taken
+        self.release = release
+        self.named = named
         self.taken_runs = [run for run in runs if taken.get(run.name)]
         self.selection = _common_selection(self.taken_runs or filter(None, [named]))
-        self._good = [each for each in reversed(earlier) if each.run.revision and not taken.get(each.run.name)]
+        # The runs whose revisions the rollback may apply, in order of preference.
+        self._candidates = [each for each in reversed(earlier) if each.run.revision and not taken.get(each.run.name)]
         if named:
-            self._good.insert(0, _Attempt(named, _meant_for(named)))
+            self._candidates.insert(0, _Attempt(named, _hosts_of(named)))
         self._changes_by_run: dict[str, NetChanges] = {}
 
     @property
     def hosts(self) -> set[str]:
-        """The hosts that are returned."""
-        return (_meant_for(self.named) if self.named else set[str]()).union(*self.taken.values())
+        """The hosts that are rolled back."""
+        named_hosts = _hosts_of(self.named) if self.named else set[str]()
+        return named_hosts.union(*self.taken.values())
 
     @property
     def unrecorded_hosts(self) -> set[str]:
@@ -89,31 +96,31 @@ class Subject:
         return {host for run in self.taken_runs if run.trimmed for host in self.taken[run.name]}
 
     def changes(self, hosts: Collection[str]) -> NetChanges:
-        """Return what is taken back on `hosts`."""
+        """Return the changes to revert on `hosts`."""
         return NetChanges(self._ledger, {run: own.intersection(hosts) for run, own in self.taken.items()})
 
     def changes_of(self, run: RunRecord) -> NetChanges:
         """Return all that `run` has changed."""
         if run.name not in self._changes_by_run:
-            self._changes_by_run[run.name] = NetChanges(self._ledger, {run.name: _meant_for(run)})
+            self._changes_by_run[run.name] = NetChanges(self._ledger, {run.name: _hosts_of(run)})
         return self._changes_by_run[run.name]
 
     def targets(self, changes: NetChanges) -> dict[str, RunRecord]:
         """Return for each host that has one the last successful apply that ran the tasks which made `changes`."""
-        witnesses: defaultdict[str, set[str]] = defaultdict(set)  # by host, runs that ran one of those tasks
+        runs_with_tasks: defaultdict[str, set[str]] = defaultdict(set)  # by host, runs that ran one of those tasks
         for goal in changes.goals.values():
             if previous := goal.records[0].previous:
-                witnesses[goal.claim.host].update((previous.run, *(claim.run for claim in previous.claims)))
+                runs_with_tasks[goal.claim.host].update((previous.run, *(claim.run for claim in previous.claims)))
         actions = _digests_by_task(changes.actions)
 
         def has_run_tasks(run: RunRecord, host: str) -> bool:
-            if _covers(run.selection, self.selection) or run.name in witnesses[host]:
+            if _covers(run.selection, self.selection) or run.name in runs_with_tasks[host]:
                 return True
             own = _digests_by_task(each for each in self.changes_of(run).actions if each.claims[0].host == host)
             return any(actions.get(task, digests) != digests for task, digests in own.items())
 
         targets: dict[str, RunRecord] = {}
-        completed = [(each.run, each.hosts if each.run is self.named else each.completed) for each in self._good]
+        completed = [(each.run, each.hosts if each.run is self.named else each.completed) for each in self._candidates]
         for host in self.hosts:
             good = [run for run, hosts in completed if host in hosts]
             if good:
@@ -123,9 +130,10 @@ class Subject:
     def affected_hosts(self, changes: NetChanges, targets: Mapping[str, RunRecord]) -> set[str]:
         """Return the hosts on which the runs have changed a resource, run a new action, or stopped halfway."""
         hosts = changes.changed_hosts
-        known = {
+        target_runs = {run.name: run for run in targets.values()}
+        known = {  # by target run: the host and digest of each of its actions
             name: {(each.claims[0].host, digest_of(each)) for each in self.changes_of(run).actions}
-            for name, run in {run.name: run for run in targets.values()}.items()
+            for name, run in target_runs.items()
         }
         for action in changes.actions:
             host, digest = action.claims[0].host, digest_of(action)
@@ -133,14 +141,15 @@ class Subject:
                 hosts.add(host)
         started = {record.entry.last_claims[0].host for record in changes.records}
         for run in self.taken_runs:
-            hosts.update(started.intersection(set[str]().union(*unfinished_of(self._ledger, run).values())))
+            for unfinished in unfinished_of(self._ledger, run).values():
+                hosts.update(started.intersection(unfinished))
         entries = (intent.entry for intent in all_intents(self._ledger))
         hosts.update(each.claims[0].host for each in entries if each.run in self.taken)
         return (hosts | self.unrecorded_hosts) & self.hosts
 
     def members(self, target: RunRecord) -> set[str]:
         """Return the hosts that belong to the plays when the revision of `target` runs."""
-        return self.hosts.union(*(_meant_for(run) for run in self.runs if run.revision == target.revision))
+        return self.hosts.union(*(_hosts_of(run) for run in self.runs if run.revision == target.revision))
 
 
 def digest_of(action: LedgerEntry) -> str:
@@ -163,8 +172,10 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
     if newest is None:
         return None
     earlier = attempts[: attempts.index(newest)]
-    is_update = any(not _managed(newest.hosts).isdisjoint(each.completed) for each in earlier)
-    hosts, taken = _managed(newest.hosts), {newest.run.name: newest.hosts}
+    is_update = any(not _managed_hosts(newest.hosts).isdisjoint(each.completed) for each in earlier)
+    hosts = _managed_hosts(newest.hosts)
+    taken = {newest.run.name: newest.hosts}
+    # Add the release's failed attempts and canaries, on the hosts where no successful apply has followed them.
     staying: defaultdict[str, list[Mapping[str, Any]]] = defaultdict(list)  # by host, the selections of good applies
     for each in reversed(earlier):
         run = each.run
@@ -173,10 +184,11 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
         is_failed_attempt = each.has_failed and is_related and not hosts.isdisjoint(own)
         if own and (is_failed_attempt or (is_update and _is_canary(each, newest))):
             taken[run.name] = own
-            hosts = hosts | _managed(own)
+            hosts = hosts | _managed_hosts(own)
         else:
             for host in each.completed:
                 staying[host].append(run.selection)
+    # Add the later applies on the same hosts, and the runs that are cancelled already.
     reached = set[str]().union(*taken.values())
     for each in attempts:
         is_later = each.run.name > newest.run.name and each.run.operation == "apply"
@@ -188,32 +200,43 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
 def runs_after(ledger: Ledger, runs: Sequence[RunRecord], named: RunRecord) -> Subject:
     """Return the runs that follow `named`. Those that are about other hosts, as of another environment, stay."""
     later = _attempts([run for run in runs if run.name > named.name])
-    hosts = _managed(set[str]().union(*(_meant_for(run) for run in runs if run.revision == named.revision)))
-    while more := set[str]().union(*(_managed(each.hosts) for each in later if hosts & _managed(each.hosts))) - hosts:
-        hosts |= more
-    taken = {each.run.name: each.hosts for each in later if not each.hosts or hosts & _managed(each.hosts)}
+    hosts = _managed_hosts(set[str]().union(*(_hosts_of(run) for run in runs if run.revision == named.revision)))
+    while True:  # add all hosts of each later run that shares one with `hosts`
+        related = [_managed_hosts(each.hosts) for each in later if hosts & _managed_hosts(each.hosts)]
+        if all(map(hosts.issuperset, related)):
+            break
+        hosts = hosts.union(*related)
+    taken = {each.run.name: each.hosts for each in later if not each.hosts or hosts & _managed_hosts(each.hosts)}
     return Subject(ledger, runs, taken, _attempts([run for run in runs if run.name < named.name]), named=named)
 
 
-def _attempts(runs: Sequence[RunRecord]) -> list[_Attempt]:
+def _cancelled_hosts(runs: Sequence[RunRecord]) -> defaultdict[str, set[str]]:
+    """Return, by run, the hosts on which a rollback and the runs that it reverted cancel each other."""
     names = {run.name for run in runs}
     cancelled: defaultdict[str, set[str]] = defaultdict(set)
     last_apply = max((run.name for run in runs if run.operation == "apply" and not run.rolls_back_to), default="")
-    for run in reversed([run for run in runs if not (run.has_remainder and run.name > last_apply)]):
-        taken_back, returned = run.takes_back, set(run.returned)
-        if run.rolls_back_to and taken_back is None:  # the record of release 0.10 has neither
-            taken_back = [name for name in names if run.rolls_back_to < name < run.name]
+    for run in reversed(runs):
+        if run.has_remainder and run.name > last_apply:
+            continue
+        reverted, returned = run.takes_back, set(run.returned)
+        if run.rolls_back_to and reverted is None:  # pyplay 0.10 recorded neither field
+            reverted = [name for name in names if run.rolls_back_to < name < run.name]
             returned = set(run.seen).difference(run.incomplete) if run.rolls_back_to in names else set[str]()
-        if taken_back is not None and names.issuperset(taken_back):
+        if reverted is not None and names.issuperset(reverted):
             returned -= cancelled[run.name]
-            for name in (*taken_back, run.name):
+            for name in (*reverted, run.name):
                 cancelled[name] |= returned
             if not run.incomplete and run.succeeded:
-                cancelled[run.name] |= _meant_for(run)
+                cancelled[run.name] |= _hosts_of(run)
+    return cancelled
+
+
+def _attempts(runs: Sequence[RunRecord]) -> list[_Attempt]:
+    cancelled = _cancelled_hosts(runs)
     attempts: list[_Attempt] = []
     revisions: dict[str, str] = {}  # by host
     for run in runs:
-        attempt = _Attempt(run, _meant_for(run) - cancelled[run.name])
+        attempt = _Attempt(run, _hosts_of(run) - cancelled[run.name])
         is_new = any(revisions.get(host) != run.revision for host in attempt.completed or attempt.hosts)
         attempts.append(attempt._replace(is_new=is_new))
         if run.operation == "apply":
@@ -228,7 +251,7 @@ def _is_release(ledger: Ledger, attempt: _Attempt, *, is_last: bool) -> bool:
 
 
 def _is_canary(attempt: _Attempt, release: _Attempt) -> bool:
-    """Whether `attempt` has tried `release` on some hosts. A release without a new revision has a moving source."""
+    """Whether `attempt` tried `release` on some hosts. One without a new revision follows a branch or the like."""
     if (attempt.run.revision, attempt.run.selection) != (release.run.revision, release.run.selection):
         return False
     if release.is_new:
@@ -236,11 +259,11 @@ def _is_canary(attempt: _Attempt, release: _Attempt) -> bool:
     return attempt.hosts < release.hosts and not attempt.is_new
 
 
-def _meant_for(run: RunRecord) -> set[str]:
+def _hosts_of(run: RunRecord) -> set[str]:
     return {*run.seen, *run.incomplete}
 
 
-def _managed(hosts: set[str]) -> set[str]:
+def _managed_hosts(hosts: set[str]) -> set[str]:
     """Return `hosts` without the controller, which all deployments share, unless it is the only one."""
     return hosts - {CONTROLLER} or hosts
 
@@ -260,16 +283,21 @@ def _common_selection(runs: Iterable[RunRecord]) -> Mapping[str, Any]:
 
 
 def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None) -> str:
-    """Return the command that takes back the release of `run`, or "" if the ledger has no revision for that."""
+    """Return the command that rolls back the release of `run`, or "" if the ledger has no revision for that."""
     runs = [each for each in runs_by_stack(ledger).get(stack, ()) if each.name <= run]
     subject = newest_release(ledger, runs)
-    targets = subject.targets(subject.changes(())) if subject else {}
-    if not (subject and any(has_revision(ledger, name) for name in {each.revision for each in targets.values()})):
+    if subject is None:
+        return ""
+    revisions = {each.revision for each in subject.targets(subject.changes(())).values()}
+    if not any(has_revision(ledger, name) for name in revisions):
         return ""
     names = [each.name for each in subject.taken_runs]
     before = (each for each in reversed(runs) if each.name < names[0] and each.revision and each.succeeded)
-    named = next((each for each in before if not _managed(_meant_for(each)).isdisjoint(subject.hosts)), None)
-    # A name says the same whatever is applied next. But it cannot skip a good apply between two attempts.
-    is_equal = named and [each.name for each in runs_after(ledger, runs, named).taken_runs] == names
-    words = (named.name,) if named and is_equal else ()
-    return shlex.join(("pyplay", "rollback", *words, *(("--workspace", workspace) if workspace else ())))
+    named = next((each for each in before if not _managed_hosts(_hosts_of(each)).isdisjoint(subject.hosts)), None)
+    words = ["pyplay", "rollback"]
+    # A command that names its target stays right after later applies. But it cannot skip a good apply between attempts.
+    if named and [each.name for each in runs_after(ledger, runs, named).taken_runs] == names:
+        words.append(named.name)
+    if workspace:
+        words += ["--workspace", workspace]
+    return shlex.join(words)

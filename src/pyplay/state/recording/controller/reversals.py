@@ -1,8 +1,8 @@
 """Recognize the changes that a later task of the same apply reverses, such as a drain and the return to service.
 
-An apply notes each resource that it changes and then restores. In the next plan, the same steps are standing if they
-have the same arguments and order, and start from the same state. The plan's own prediction would be no evidence,
-since a command between them makes it uncertain.
+An apply notes each resource that it changes and then restores. In the next plan, the same steps are *standing* if they
+have the same arguments and order, and start from the same state: they are counted instead of listed. The plan
+cannot rely on its own prediction, since a command between the steps makes that uncertain.
 """
 
 from __future__ import annotations
@@ -36,15 +36,17 @@ def _subject_of(host: str, step: Step, resource: Resource) -> Key:
 def _state_before(resource: Resource) -> str:
     """Return the state before a change. If only a file's text changes, that is the digest of the text."""
     before = resource.before or {}
-    return before.get(FILE_CONTENT) or (before["content"] if _changes_only_text(resource) else dumps(resource.before))
+    if content := before.get(FILE_CONTENT):
+        return content
+    return before["content"] if _changes_only_text(resource) else dumps(resource.before)
 
 
 def _transition_of(resource: Resource) -> Sequence[str]:
     """Return the states of the subject before and after a change that has been made."""
     if resource.edit:
         return resource.edit
-    after = resource.after or {}
-    return _state_before(resource), after["content"] if _changes_only_text(resource) else dumps(resource.after)
+    after = (resource.after or {})["content"] if _changes_only_text(resource) else dumps(resource.after)
+    return _state_before(resource), after
 
 
 def _changes_only_text(resource: Resource) -> bool:
@@ -64,7 +66,7 @@ def _digest(codec: RowCodec, inputs: str, states: Iterable[str]) -> str:
 
 
 class _Change(NamedTuple):
-    """A step of `host`. For each of its subjects, `lacked` says whether the step's line or block was missing."""
+    """A step that changed `host`. `lacked` says for each changed resource whether its line or block was missing."""
 
     host: str
     inputs: str
@@ -72,7 +74,7 @@ class _Change(NamedTuple):
 
 
 class AppliedReversals:
-    """Follows the steps of an apply."""
+    """Finds the steps of an apply that a later step reverses. A subject is a resource, or the file around a line."""
 
     def __init__(self, codec: RowCodec) -> None:
         self._codec = codec
@@ -92,6 +94,7 @@ class AppliedReversals:
                 self._add_transition(_subject_of(host, step, resource), *_transition_of(resource))
 
     def _add_transition(self, subject: Key, before: str, after: str) -> None:
+        """Note a change of `subject`. If it was in the state `after` earlier, all changes since then are reversed."""
         states = self._states[subject]
         first = next((position for position, (_, state) in enumerate(states) if state == after), None)
         states.append((len(self._changes) - 1, before))
@@ -120,7 +123,7 @@ class AppliedReversals:
 
 
 class PlannedReversals:
-    """Follows the steps of a plan. `recorded` returns the `HostRecord.reversals` of a host."""
+    """Finds the steps of a plan that the last apply reversed. `recorded` returns a host's `HostRecord.reversals`."""
 
     def __init__(self, codec: RowCodec, recorded: Callable[[str], Sequence[str]]) -> None:
         self._codec = codec
@@ -133,6 +136,7 @@ class PlannedReversals:
         changing = {_subject_of(host, step, each): each for each in step.resources if each.changes}
         if (recorded := self._recorded(host)) and self._may_repeat(host, step):
             inputs = _inputs_of(step)
+            # Only the first change of a subject is recorded with its state; see `AppliedReversals.edit`.
             for states in (map(_state_before, changing.values()), ()):
                 if (digest := _digest(self._codec, inputs, states)) in recorded:
                     self._matched[host].append(digest)

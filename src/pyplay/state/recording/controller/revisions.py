@@ -1,4 +1,4 @@
-"""Which revision each apply of a stack has had.
+"""List the applies of a stack with their revisions, and delete the revisions that are too old.
 
 The records of the runs name their revisions, and `ledger.revisions` has the files. A rollback is an apply whose record
 names the run that it `rolls_back_to`.
@@ -56,8 +56,9 @@ def expire_revisions(ledger: Ledger, stack: str, undo_runs: int) -> None:
     last_good = next((run.revision for run in runs if run.succeeded), "")
     names = [*dict.fromkeys(run.revision for run in runs)]
     older_sizes = islice(added_sizes(ledger, names), _KEPT_OF_ANY_SIZE, None)
-    affordable = _KEPT_OF_ANY_SIZE + sum(total <= _MAX_OLDER_BYTES for total in accumulate(older_sizes))
-    drop_revisions(ledger, set(names[min(kept, affordable) :]) - {last_good})
+    fitting = _KEPT_OF_ANY_SIZE + sum(total <= _MAX_OLDER_BYTES for total in accumulate(older_sizes))
+    expired = names[min(kept, fitting) :]
+    drop_revisions(ledger, set(expired) - {last_good})
 
 
 def rolled_back(runs: Sequence[RunRecord]) -> RunRecord | None:

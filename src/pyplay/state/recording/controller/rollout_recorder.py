@@ -78,7 +78,8 @@ class RolloutRecorder(ForwardingObserver):
             rollout = self.rollouts[self._batch.rollout.play]
             host = rounds[0].hosts[0]
             throttle = without_effects(self._batch.renderer.integer, task.throttle, "throttle", host, task, default=1)
-            if throttle > 0 and not 0 < rollout.throttle <= throttle:
+            is_lowest = rollout.throttle <= 0 or throttle < rollout.throttle  # 0 means no limit
+            if throttle > 0 and is_lowest:
                 self.rollouts[rollout.play] = replace(rollout, throttle=throttle)
                 self._write()
         return super().rounds(iterator, task, rounds)

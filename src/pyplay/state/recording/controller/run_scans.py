@@ -1,4 +1,4 @@
-"""Let the baselines follow a regular run that the ledger records. `first_scans` and `refresh` do so for an apply.
+"""Update the baselines after a regular run that the ledger records. `first_scans` and `refresh` do so for an apply.
 
 Such a run has no plan. So the stack's entries say which machines its hosts reach, and as which users.
 """
@@ -53,9 +53,10 @@ class RunScans(ForwardingObserver):
         scopes = [scope for scope in self._ledger.scopes(self._stack) if scope not in others]
         routes = defaultdict[str, dict[tuple[str, str], "JsonObject"]](dict)
         for scope, view in each_scope(self._ledger, scopes, Entries.WITHOUT_MEMBERS):
-            for claim in (claim for entry in view.entries_without_members(scope).values() for claim in entry.claims):
-                if claim.stack == self._stack and claim.route:
-                    routes[claim.host][claim.machine, dumps(claim.route)] = claim.route
+            for entry in view.entries_without_members(scope).values():
+                for claim in entry.claims:
+                    if claim.stack == self._stack and claim.route:
+                        routes[claim.host][claim.machine, dumps(claim.route)] = claim.route
         return routes
 
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
@@ -89,7 +90,8 @@ class RunScans(ForwardingObserver):
         answers: dict[str, object] = {}
         with suppress(AuthorError):  # the run itself is complete, and `drift` lists what the baseline lacks
             scanners = self._baselines.last_scanners({}, passing=()) if self._run.is_usable else {}
-            for play in {play.id: play for play, _ in self._callers.values()}.values():
+            plays = {play.id: play for play, _ in self._callers.values()}
+            for play in plays.values():
                 hosts = {name: host for name, (own_play, host) in self._callers.items() if own_play is play}
                 calls = {name: scanners[name] for name in hosts.keys() & scanners.keys() - self._lost}
                 OpenPlay(run=self._run, play=play, hosts=hosts, keeps_logins=True).call(calls, answers.__setitem__)

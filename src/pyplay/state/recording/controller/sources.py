@@ -1,6 +1,6 @@
 """Remember the inventory sources of each apply, so that a later apply or prune notices when one is missing.
 
-Say that `-i base -i extra` put web1 into the group `db`. With `-i base` alone, web1 is no longer in that play, but
+For example, `-i base -i extra` put web1 into the group `db`. With `-i base` alone, web1 is no longer in that play, but
 nobody has decided that its database should go. So each of the ledger's claims has a digest of its run's sources, and
 the list itself is stored once, under that digest.
 
@@ -78,10 +78,10 @@ def lost_sources(
     named = {_name_of(source, root) for source in parsed}
     earlier = _sources_of_last_applies(ledger, stack, owner, named)
     errors: list[Diagnostic] = []
-    for source in (source for source, was_read in parsed.items() if not was_read):
-        name = _name_of(source, root)
-        if _may_be_generated(source, project) != generated:
+    for source, was_read in parsed.items():
+        if was_read or _may_be_generated(source, project) != generated:
             continue
+        name = _name_of(source, root)
         if any(Path(each).is_relative_to(name) for each in earlier):  # a directory that is gone has lost its files
             message = f"the inventory source {name} cannot be read, although the last apply read it"
             note = "without its hosts and variables, tasks could remove those hosts from pools and access lists"
@@ -111,7 +111,7 @@ def _sources_of_last_applies(ledger: Ledger, stack: str, owner: str, named: Abst
     """Return the sources that the project `owner` has read since `stack` was last applied with only `named` ones.
 
     That apply counts, too. A later one may have been for another playbook or environment, and so says nothing about
-    whether a source is still wanted.
+    whether a source is still needed.
     """
     by_digest = {digest: set(names) for digest, names in SOURCES.read_all(ledger).items()}
     sources: set[str] = set()

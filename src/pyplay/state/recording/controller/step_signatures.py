@@ -14,7 +14,7 @@ from pyplay.ledger.machines import is_other_machine
 from pyplay.state.plan.model.basis import planned_hosts
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.state.plan.model.steps import Plan, Step
@@ -83,9 +83,13 @@ class StepSignatures:
             for step in plan.hosts[record.host].steps:
                 if step.signature and (step.scope or record.host) not in replaced_machines:
                     planned.add(self._digest_of(step))
-            *lists, machine = record.steps or StepDigests()
-            ran, repeated, shown = ([digest for digest in digests if digest in planned] for digests in lists)
-            return _with_steps(record, StepDigests(ran, repeated, shown, machine))
+
+            def remaining(digests: Iterable[str]) -> list[str]:
+                return [digest for digest in digests if digest in planned]
+
+            old = record.steps or StepDigests()
+            steps = StepDigests(remaining(old.ran), remaining(old.repeated), remaining(old.shown), old.machine)
+            return _with_steps(record, steps)
 
         return Edit([name for name, host in planned_hosts(plan) if not host.skipped], with_remaining_steps)
 

@@ -1,4 +1,4 @@
-"""Record that a run has been undone, and give its resources back the sources that they had before it."""
+"""Record that a run has been undone, and restore the read records that its resources had before it."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ def record_undone(ledger: Ledger, stack: str, name: str) -> None:
     """Record that all changes of the run `name` of `stack` have been undone. Raises LedgerError.
 
     A run with `-e sites=…` leaves that option in the records of its playbook's resources (see
-    `recording.controller.read_records`), and a prune without it keeps them. After an undo, they get the records back
-    that they had before the run.
+    `recording.controller.read_records`), and a prune without it keeps them. An undo restores the records that they had
+    before the run.
 
-    That waits until all later runs of the playbook are undone, too: a run that still stands may have had the same
+    That waits until all later runs of the playbook are undone, too: a run that is still in effect may have had the same
     inputs.
     """
     amend(ledger, name, undone=True)
@@ -66,7 +66,7 @@ def record_restored(ledger: Ledger, run: RunRecord, claims: Iterable[Claim]) -> 
 
 
 def _restoring_records(ledger: Ledger, run: str) -> Transaction:
-    """Return the writes that bring back the records which `run` has superseded."""
+    """Return the writes that restore the read records which `run` has superseded."""
     superseded = SUPERSEDED.stored(ledger, run)
     if not superseded.exists:
         return Transaction()

@@ -1,4 +1,4 @@
-"""Record the trees that `synchronize` has sent to a host from another machine (see `HostRecord.trees`)."""
+"""Record the trees that `synchronize` copied to a host from another machine, which a drift check cannot read."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _SECRET = "(secret)"  # noqa: S105  # shown in place of one
 
 
 class UnreadTrees:
-    """Collects the trees of one apply."""
+    """Collects the trees of one apply, for `HostRecord.trees`."""
 
     def __init__(self) -> None:
         self._trees: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host and destination: the task's name
@@ -37,7 +37,7 @@ class UnreadTrees:
                 self._trees[result.host][str(args.get("dest"))] = step.name
 
     def edit(self, finished: Collection[str], mask: Callable[[str], str]) -> Edit:
-        """Return the edit that adds the trees. The hosts that have `finished` the whole playbook lose all others."""
+        """Return the edit that adds the trees. On the hosts that `finished` the playbook, they replace the old ones."""
 
         def with_trees(record: HostRecord) -> HostRecord:
             trees = {} if record.host in finished else dict(record.trees)

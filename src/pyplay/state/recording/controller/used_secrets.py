@@ -80,6 +80,8 @@ def _write(project: Project, ledger: Ledger, hosts: set[str]) -> None:
     from pyplay.ledger.secret_runs import with_secret_run  # noqa: PLC0415
 
     machines = {*hosts, CONTROLLER}  # a host with a local connection is recorded as the controller
-    update(
-        ledger, lambda: Transaction(put=[*adding_secrets(ledger, project.secrets), *with_secret_run(ledger, machines)])
-    )
+
+    def build_transaction() -> Transaction:
+        return Transaction(put=[*adding_secrets(ledger, project.secrets), *with_secret_run(ledger, machines)])
+
+    update(ledger, build_transaction)

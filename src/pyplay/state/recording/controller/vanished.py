@@ -3,8 +3,8 @@
 For example, each deployment unpacks `releases/N`, and a command deletes the older releases. Without this, every later
 plan would load their entries, and list them as orphans. A prune would only drop those entries.
 
-An entry goes only when two applies in a row have not declared it. So an undo of the latest apply finds all entries of
-the one before, and a drift check can then report what is missing.
+An entry is dropped only when two applies in a row have not declared it. So an undo of the latest apply finds all
+entries of the one before, and a drift check can then report what is missing.
 """
 
 from __future__ import annotations
@@ -36,22 +36,24 @@ def forget_vanished(ledger: Ledger, stack: str, plan: Plan, missing: Iterable[Ke
 
     Call this before the tasks of `plan`, which must have no removals. Raises LedgerError.
     """
+    if not plan.orphans.unwanted:
+        return
     by_scope: defaultdict[str, set[Key]] = defaultdict(set)
-    for key in missing if plan.orphans.unwanted else ():
+    for key in missing:
         by_scope[key.scope].add(key)
-    search = _Search(ledger, stack, plan)
+    search = _VanishedSearch(ledger, stack, plan)
     for scopes in in_groups(by_scope):
         update(ledger, partial(search.transaction_for, {scope: by_scope[scope] for scope in scopes}))
 
 
-class _Search:
+class _VanishedSearch:
     """Finds the entries to forget."""
 
     def __init__(self, ledger: Ledger, stack: str, plan: Plan) -> None:
         self._ledger = ledger
         self._stack = stack
         self._plan = plan
-        self._unwanted = set(plan.orphans.unwanted)
+        self._orphans = set(plan.orphans.unwanted)
 
     def transaction_for(self, missing: dict[str, set[Key]]) -> Transaction:
         """Return the deletions for the resources that are `missing` in each scope."""
@@ -75,7 +77,7 @@ class _Search:
                 yield entry
 
     def _is_obsolete(self, entry: LedgerEntry) -> bool:
-        """Whether `entry` describes only files, and no task has a use for it."""
+        """Whether `entry` describes only files, and no task declares it any more."""
         kind = kind_of(entry.key.kind)
         if not (kind.affects_one_path or kind.is_tree) or not entry.is_readable or entry.key in self._planned:
             return False
@@ -84,14 +86,15 @@ class _Search:
         return bool(entry.claims) and all(map(self._has_ended, entry.claims))
 
     def _has_ended(self, claim: Claim) -> bool:
+        """Whether neither this apply nor the previous one declares `claim`."""
         # A lifecycle rule may protect the resource, or have a prune run an action.
         if claim.stack != self._stack or claim.lifecycle or not claim.present:
             return False
         if claim.is_of_member:
             return True
-        if (claim.host, claim.order) not in self._unwanted:
+        if (claim.host, claim.order) not in self._orphans:
             return False
-        return self._last_wanted.of(claim.host, claim.order).name < self._previous_runs.get(claim.host, "")
+        return self._last_declared.of(claim.host, claim.order).name < self._previous_runs.get(claim.host, "")
 
     @cached_property
     def _planned(self) -> set[Key]:
@@ -99,7 +102,7 @@ class _Search:
         return {key_of(host, step, each) for host, step in steps for each in (*step.resources, *step.outlook.preview)}
 
     @cached_property
-    def _last_wanted(self) -> LastDeclared:
+    def _last_declared(self) -> LastDeclared:
         return LastDeclared(self._ledger, self._stack)
 
     @cached_property
