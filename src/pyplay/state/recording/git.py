@@ -1,4 +1,4 @@
-"""Ask git about a project's checkout: whether it is behind another one, and which files were deleted on purpose.
+"""Query git about a project's checkout: whether it is behind another one, and which files were deleted on purpose.
 
 A prune needs both answers. A task may be missing because this checkout lacks a colleague's commit, and a file of
 variables because the checkout is broken. Neither is a decision to remove anything.
@@ -71,17 +71,17 @@ class Git:
         self._root = root
         self._last_edit = last_edit
         self._exists = any(os.path.lexists(ancestor / ".git") for ancestor in (directory, *directory.parents))
-        self._answers: dict[tuple[str, ...], str | None] = {}
+        self._outputs: dict[tuple[str, ...], str | None] = {}
 
     def checkout(self) -> Checkout:
         """Return the checkout as it is now."""
         head = self._commit("HEAD")
-        if not head or not self._ask("ls-tree", "HEAD"):  # a project may lie in a repository that does not track it
+        if not head or not self._output("ls-tree", "HEAD"):  # a project may lie in a repository that does not track it
             return Checkout(str(self._root), time=self._last_edit(), place=_directory_digest(self._directory.resolve()))
         # CI plans on a temporary merge commit. If the branch is then fast-forwarded, only its own commit survives.
         merged_branch = self._commit("HEAD^2")
         commit = merged_branch if merged_branch and merged_branch.tree == head.tree else head
-        edited_files = self._ask("diff", "--name-only", "HEAD", "--")
+        edited_files = self._output("diff", "--name-only", "HEAD", "--")
         return Checkout(
             root=str(self._root),
             commit=commit.name,
@@ -93,14 +93,14 @@ class Git:
 
     def commit_named(self, name: str) -> str:
         """Return the commit that `name` stands for, such as a tag, or ""."""
-        return self._ask("rev-parse", "--verify", "--quiet", "--end-of-options", f"{name}^{{commit}}") or ""
+        return self._output("rev-parse", "--verify", "--quiet", "--end-of-options", f"{name}^{{commit}}") or ""
 
     def _commit(self, revision: str) -> _Commit | None:
         commits = self._commits("--max-count=1", revision)
         return commits[0] if commits else None
 
     def _commits(self, *arguments: str) -> list[_Commit]:
-        lines = (self._ask("log", "--no-show-signature", "--format=%H %ct %T", *arguments, "--") or "").splitlines()
+        lines = (self._output("log", "--no-show-signature", "--format=%H %ct %T", *arguments, "--") or "").splitlines()
         return [_Commit(name, int(time), tree) for name, time, tree in map(str.split, lines)]
 
     def counterpart(self, earlier: Checkout) -> str:
@@ -137,14 +137,14 @@ class Git:
         if self._is_ancestor(now.commit, earlier.commit):
             return False
         # The history cannot tell in a shallow clone, nor after an amend or a rebase. There the dates decide.
-        if self._ask("rev-parse", "--is-shallow-repository") == "true":
+        if self._output("rev-parse", "--is-shallow-repository") == "true":
             return now.time > earlier.time
-        refs_with_earlier = self._ask("for-each-ref", "--count=1", f"--contains={earlier.commit}")
+        refs_with_earlier = self._output("for-each-ref", "--count=1", f"--contains={earlier.commit}")
         was_rewritten = refs_with_earlier == ""  # git knows the commit, but no branch or tag has it any more
         return was_rewritten and now.time >= earlier.time
 
     def _is_ancestor(self, older: str, newer: str) -> bool:
-        return self._ask("merge-base", "--is-ancestor", "--end-of-options", older, newer) is not None
+        return self._output("merge-base", "--is-ancestor", "--end-of-options", older, newer) is not None
 
     def has_deleted(self, path: str, since: str) -> bool:
         """Whether `git rm` or a commit has deleted `path`, which may be a pattern, after the commit `since`.
@@ -152,31 +152,31 @@ class Git:
         A tracked file that is merely missing does not count: that is also how a broken or sparse checkout looks.
         """
         path = os.path.normpath(self._root / path)
-        if self._ask("ls-files", "--", path) != "":  # it is still tracked, or git has failed
+        if self._output("ls-files", "--", path) != "":  # it is still tracked, or git has failed
             return False
         deletions = "--no-renames", "--diff-filter=D", "--name-only", "--end-of-options"
         return bool(
-            self._ask("diff", "--cached", *deletions, since or "HEAD", "--", path)
-            or self._ask("log", "--format=", *deletions, f"{since}..HEAD" if since else "HEAD", "--", path)
+            self._output("diff", "--cached", *deletions, since or "HEAD", "--", path)
+            or self._output("log", "--format=", *deletions, f"{since}..HEAD" if since else "HEAD", "--", path)
         )
 
     def new_name(self, path: str, since: str) -> str:
         """Return the path to which the file `path` has been renamed after the commit `since`, or ""."""
         renames = "--cached", "--find-renames", "--diff-filter=R", "--name-status", "-z", "--end-of-options"
-        fields = (self._ask("diff", *renames, since or "HEAD", "--") or "").split("\0")
-        top = self._directory / (self._ask("rev-parse", "--show-cdup") or "")
+        fields = (self._output("diff", *renames, since or "HEAD", "--") or "").split("\0")
+        top = self._directory / (self._output("rev-parse", "--show-cdup") or "")
         # Each rename has three fields: its status, the old path and the new path.
         for old, new in zip(fields[1::3], fields[2::3], strict=True):
             if os.path.relpath(top / old, self._root) == path:
                 return os.path.relpath(top / new, self._root)
         return ""
 
-    def _ask(self, *arguments: str) -> str | None:
+    def _output(self, *arguments: str) -> str | None:
         """Return what git prints, or None if it fails."""
-        if arguments not in self._answers:
+        if arguments not in self._outputs:
             output = git_output(str(self._directory), *arguments) if self._exists else None
-            self._answers[arguments] = None if output is None else os.fsdecode(output).strip()
-        return self._answers[arguments]
+            self._outputs[arguments] = None if output is None else os.fsdecode(output).strip()
+        return self._outputs[arguments]
 
 
 def _directory_digest(directory: Path) -> str:

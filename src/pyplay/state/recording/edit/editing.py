@@ -1,7 +1,7 @@
 """Select ledger entries by pattern and change them, for the subcommands of `pyplay ledger`.
 
-With these, a user corrects what pyplay believes: `own` lets it remove a resource that it only found, and `forget` makes
-it leave one alone. No host is contacted. Each edit takes the ledger's locks, so that it cannot interfere with an apply.
+With these, a user corrects the ledger: `own` lets pyplay remove a pre-existing resource, and `forget` makes it stop
+managing one. No host is contacted. Each edit takes the ledger's locks, so that it cannot interfere with an apply.
 
 A pattern is matched against an entry's key, such as `web1:path:/etc/motd`.
 """

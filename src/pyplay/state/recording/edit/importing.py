@@ -69,12 +69,11 @@ def _record(
     recorded = (entry for scope in scopes for entry in ledger.entries(scope).values())
     in_stack = {entry.key for entry in recorded if matches(entry, patterns=(), stack=basis.stack)}
     new = [report for report in matching if report.key not in in_stack]
-    # These differ from what their tasks ask for. As accepted drift, a plan checks them even under `--no-refresh`.
+    # These differ from what their tasks declare. As accepted drift, a plan checks them even under `--no-refresh`.
     differing = {report.key for report in new if report.resource.changes}
     transaction = Writer(ledger, recording.run).transaction_for(list(map(_as_unchanged, new)))
-    entries = [
-        replace(entry, accepted=entry.key in differing) for entry in transaction.put if isinstance(entry, LedgerEntry)
-    ]
+    written = [row for row in transaction.put if isinstance(row, LedgerEntry)]
+    entries = [replace(entry, accepted=entry.key in differing) for entry in written]
     if own:
         entries = [replace(entry, ownership=Ownership.OWNED, original=None) for entry in entries]
     ledger.write(replace(transaction, put=entries, durable=True))
@@ -85,16 +84,15 @@ def _record(
 def skipped_note(plan: Plan) -> str:
     """Return a sentence about the hosts and tasks that `plan` could not predict, or "" if there are none."""
     planned = dict(planned_hosts(plan))
-    undecided = sum(
-        step.verdict is Verdict.UNDECIDED and step.counts_as_work for host in planned.values() for step in host.steps
-    )
+    steps = (step for host in planned.values() for step in host.steps)
+    undecided = sum(step.verdict is Verdict.UNDECIDED and step.counts_as_work for step in steps)
     counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "unpredictable task": undecided}
     listed = ", ".join(pluralize(count, noun) for noun, count in counts.items() if count)
     return f" Skipped: {listed}; run `pyplay plan` to see why." if listed else ""
 
 
 def _existing_resources(ledger: Ledger, plan: Plan, basis: Basis) -> Iterator[Report]:
-    """Yield a report for each resource that exists, and that a task names and wants to exist."""
+    """Yield a report for each resource that exists, and that a task names and declares present."""
     sources = sources_digest(basis.sources or ())
     for name, host in planned_hosts(plan):
         for step in host.steps:

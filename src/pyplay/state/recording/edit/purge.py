@@ -45,7 +45,10 @@ def purge(
     auto_approve: bool,
     show: Callable[[str], None],
 ) -> int:
-    """Show a `Purge`, ask, and carry it out. Return the exit code. Raises AuthorError."""
+    """Show what a purge deletes, confirm that with the user, and delete it. Return the exit code.
+
+    Raises AuthorError.
+    """
     is_check = project.request.check
     if not (is_check or auto_approve):
         check_can_ask((), "add --auto-approve, or use --check to see what would be deleted")
@@ -80,18 +83,18 @@ def _hosts_behind(runs: Sequence[RunRecord]) -> set[str]:
 
 
 class Purge:
-    """What a purge deletes: the runs `names`, or else all but the newest `keep` of each stack, or only of `stack`.
+    """What a purge deletes: the runs `names`, or else all but the newest `keep` runs of each stack (or of `stack`).
 
     Attributes:
         runs: The runs that are purged.
         revisions: The names of the revisions that are deleted.
-        removals: Deletes the superseded values of entries, and the records of replaced machines and ended stacks.
+        removals: The writes that delete superseded values, and the records of replaced machines and ended stacks.
     """
 
     def __init__(self, ledger: Ledger, names: Sequence[str], keep: int, stack: str | None) -> None:
         self._ledger = ledger
         self._with_records = runs_with_records(ledger)
-        self._stored = set(REVISION.names(ledger))
+        self._stored_revisions = set(REVISION.names(ledger))
         renamings = MOVES.read_all(ledger)
         self._stacks: defaultdict[str, list[RunRecord]] = defaultdict(list)
         for run in read_runs(ledger):
@@ -100,7 +103,7 @@ class Purge:
             self._stacks = defaultdict(list, {stack: self._runs_of(stack)})
         self.removals = Transaction()
         self._read_entries(stack)
-        self._of_replaced_machines = 0
+        self._replaced_entry_count = 0
         self._forgotten: list[LedgerEntry] = []
 
         if names:
@@ -111,16 +114,23 @@ class Purge:
             if not keep:  # a run that stays may need them for its undo
                 self._forgotten = [entry for entry in self._left if self._has_ended(entry.ended[0].stack)]
                 self.removals.remove += self._forgotten
-        self._users: dict[str, RunRecord] = {}  # for each revision that stays, the newest run that needs it
-        for name, runs in self._stacks.items():
-            self._users |= {run.revision: run for run in runs if run.name not in selected and not run.purged}
-            newest = next((run for run in reversed(runs) if run.revision), None)
-            if newest and not self._has_ended(name) and not (names and newest.name in selected):
-                self._users[newest.revision] = newest
+        self._needed_by = self._needed_revisions(selected, is_by_name=bool(names))
         self._selected = [run for runs in self._stacks.values() for run in runs if run.name in selected]
-        self.revisions = self._stored.intersection(run.revision for run in self._selected) - self._users.keys()
+        self._selected_revisions = self._stored_revisions.intersection(run.revision for run in self._selected)
+        self.revisions = self._selected_revisions - self._needed_by.keys()
         self.runs = [run for run in self._selected if self._losses(run) or (run.revision and not run.purged)]
         self._is_partial = bool(names or keep)
+
+    def _needed_revisions(self, selected: set[str], *, is_by_name: bool) -> dict[str, RunRecord]:
+        """Return, for each revision that stays when the `selected` runs are purged, the newest run that needs it."""
+        users: dict[str, RunRecord] = {}
+        for stack, runs in self._stacks.items():
+            users |= {run.revision: run for run in runs if run.name not in selected and not run.purged}
+            newest = next((run for run in reversed(runs) if run.revision), None)
+            # A stack that is in use keeps its newest revision, unless the user has named that run.
+            if newest and not self._has_ended(stack) and not (is_by_name and newest.name in selected):
+                users[newest.revision] = newest
+        return users
 
     def _runs_of(self, stack: str) -> list[RunRecord]:
         if stack not in self._stacks:
@@ -138,15 +148,16 @@ class Purge:
 
     def _all_but_newest(self, runs: Sequence[RunRecord], keep: int) -> Sequence[RunRecord]:
         """Return `runs` without the newest `keep`. Those that have stored nothing, such as an undo, do not count."""
-        storing = [run for run in runs if run.name in self._with_records or run.revision in self._stored]
+        storing = [run for run in runs if run.name in self._with_records or run.revision in self._stored_revisions]
         return storing[:-keep] if keep else storing
 
     def _read_entries(self, stack: str | None) -> None:
-        self._without_claims = set(self._ledger.stacks())  # of those that have ever had one
+        """Collect what the entries of `stack`, or of all stacks, mean for the purge."""
+        self._without_claims = set(self._ledger.stacks())  # the stacks that once had claims, and now have none
         self._hosts: defaultdict[str, set[str]] = defaultdict(set)  # by stack
-        self._left: list[LedgerEntry] = []
-        self._with_original: list[Key] = []
-        self._with_old_edits: list[Key] = []
+        self._left: list[LedgerEntry] = []  # what a prune or destroy left on its host
+        self._with_original: list[Key] = []  # the resources whose state before pyplay is saved
+        self._with_old_edits: list[Key] = []  # those whose earlier versions a prune needs
         for scope in self._ledger.scopes(stack):
             entries = self._ledger.entries(scope)
             selected = [entry for entry in entries.values() if matches(entry, (), stack)]
@@ -168,7 +179,7 @@ class Purge:
 
         for stored in REPLACED_MACHINE.all_stored(self._ledger):
             kept = [entry for entry in stored.value.entries if not is_removed(entry)]
-            self._of_replaced_machines += len(stored.value.entries) - len(kept)
+            self._replaced_entry_count += len(stored.value.entries) - len(kept)
             stored.write(stored.value._replace(entries=kept), self.removals)
 
     def _losses(self, run: RunRecord) -> list[str]:
@@ -186,13 +197,13 @@ class Purge:
                 yield f"Run {run.name} ({run.operation} {run.stack}) loses {'; and '.join(losses)}."
         if keys := sorted(str(entry.shown) for entry in self._forgotten):
             yield f"The ledger forgets {pluralize(len(keys), 'resource')} that a destroy left: {join_names(keys)}."
-        if count := self._of_replaced_machines:
+        if count := self._replaced_entry_count:
             yield f"The ledger forgets {pluralize(count, 'resource')} of machines that were replaced."
 
     def remainders(self) -> Iterator[str]:
-        """Yield a line for each place that stays, and may hold an old value."""
-        for revision in sorted(self._stored.intersection(run.revision for run in self._selected) - self.revisions):
-            user = self._users[revision]
+        """Yield a line for each kind of data that stays, and may hold an old value."""
+        for revision in sorted(self._selected_revisions - self.revisions):
+            user = self._needed_by[revision]
             yield f"Kept: the revision {revision[:12]}, because run {user.name} ({user.stack}) uses it."
         for stack, runs in self._stacks.items():
             if hosts := sorted(_hosts_behind(runs) & self._hosts[stack]):
@@ -211,5 +222,5 @@ class Purge:
             yield f"Kept: the records of {join_names(keys)}, which a prune or destroy left on the host."
         if scopes := INTENT.names(self._ledger):
             yield f"Kept: the changes of an interrupted apply on {join_names(scopes)}. Apply again, and then purge."
-        if playsets := sorted({name.split()[1] for name in self._stored if name.startswith("playset ")}):
+        if playsets := sorted({name.split()[1] for name in self._stored_revisions if name.startswith("playset ")}):
             yield f"Kept: the snapshots that these playsets use or can roll back to: {join_names(playsets)}."

@@ -30,7 +30,7 @@ class LedgerNotes(NamedTuple):
         intent_scopes: The scopes for which the task has written intents. The controller deletes those intents once it
             has recorded the outcome.
         disconnected: Whether the connection was lost during a call, which may therefore never have reached the host.
-        confirmed: The resources that the task still wants, but has not reported because the ledger is up to date.
+        confirmed: The resources that the task still declares, but has not reported because the ledger is up to date.
             Each comes with the task's `Claim.claimant`.
         texts: The name and blob of the texts of the reported files (see `file_texts`).
         error: Why the task's intents could not be written. The apply must then stop, whatever `rescue` would do.
@@ -58,7 +58,7 @@ class TaskReads(NamedTuple):
           when: manage_sites
 
     Attributes:
-        deciding: The reads that may be why the task leaves a resource out: `sites`, `conf_dir`, and `manage_sites` if
+        deciding: The reads that may be why the task omits a resource: `sites`, `conf_dir`, and `manage_sites` if
             it is false.
         guards: Those of them that a false condition has made, and `read_log.LOOP_ITEM` if it has read the item.
         options: The reads of the other options that may go into the name of a resource: `flavor`.
@@ -93,12 +93,12 @@ NO_VARIABLE_READS = VariableReads()
 
 
 class Signature(NamedTuple):
-    """What decides what one item of a planned task does. See `predict.worker.signatures`.
+    """The inputs that decide what one item of a planned task does. See `predict.worker.signatures`.
 
     Attributes:
         item: The item's position in its loop.
         digest: The digest of all that is known of it. Empty if something could not be read, such as a lookup.
-        may_stand: Whether its step may be a standing one. Otherwise it only passes values on to other steps.
+        may_stand: Whether its step may be *standing*. Otherwise it only passes values on to other steps.
         names: The variables that its templates and conditions may read.
         unknown_names: Those on which `digest` would depend, if their values were known before the apply.
     """

@@ -3,7 +3,7 @@
 The ledger outlives the playbook and its variables. So it gets:
 
 - the task's rendered name, such as "Create bob" for `Create {{ user }}`, and the handlers that it notifies;
-- whether it has done something that no undo takes back, as a `command` task does;
+- whether it has done something that cannot be undone, as a `command` task does;
 - which of its arguments are secret, so that the ledger encrypts them;
 - the text that a `copy` or `template` has sent, so that `drift` can show a diff later.
 
@@ -72,7 +72,7 @@ def naming_fields(item: ItemRun, key: str, route: JsonObject) -> dict[str, Any]:
 
 
 def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
-    """Return the fields of the step that tell an undo what it cannot take back.
+    """Return the fields of the step that mark it as work that cannot be undone.
 
     They say `irreversible` if the item has made a change that its resources do not show, and `may_write` if it may
     have. A handler gets neither: an undo runs it again, or else tells the user of the task that has notified it.
@@ -103,7 +103,7 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
 def _title_and_notifications(item: ItemRun) -> dict[str, Any]:
     """Return the task's rendered name (`title`) and `notify`, as far as they can be rendered.
 
-    A name with a secret is left out. Notifications with one are returned as the playbook has them, so that a removal
+    A name with a secret is omitted. Notifications with one are returned as the playbook has them, so that a removal
     either runs their handlers or says that it cannot.
     """
     task = item.task

@@ -1,4 +1,4 @@
-"""Work out who makes a claim in the ledger, on which machine, and over which route. This runs in a worker.
+"""Determine which loop item makes a claim in the ledger, on which machine, and over which route. This runs in a worker.
 
 Take this task of web1:
 
@@ -12,7 +12,7 @@ Each loop item claims its own resource, so the ledger must tell the items apart:
 resource is on the machine db1, and not on web1. Its route says that the call ran with `become`, so that a later
 removal can do the same when the task is gone. `Claimant` finds these three.
 
-The functions before it say, without asking a host, what a call may do to resources.
+The module's functions tell from a call's action and arguments alone whether it may manage or destroy resources.
 """
 
 from __future__ import annotations

@@ -1,11 +1,11 @@
-"""Keep the tasks of a rollback's revision from changing what the runs that it takes back have not changed.
+"""During a rollback, keep the old revision's tasks from changing resources that the reverted runs did not change.
 
-An old revision may ask for a password that another playbook has rotated since, or for a user who has left. So each
-module call is first made in check mode. One that would change such a resource is *held*: it is not made, and reports no
+An old revision may declare a password that another playbook has rotated since, or a user who has left. So each module
+call is first made in check mode. One that would change such a resource is *held*: it is not made, and reports no
 change. Its step lists the resources as reads.
 
-A host that those runs have not affected is *idle*. It stays a member of its plays, and runs only the tasks that give it
-facts and variables.
+A host that the reverted runs did not affect is *idle*. It stays a member of its plays, and runs only the tasks that
+give it facts and variables.
 """
 
 from __future__ import annotations
@@ -39,8 +39,10 @@ if TYPE_CHECKING:
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.parts import RemoteCall
 
-HELD, NAMED = "held", "named"
-"""The `Resource.cause` of the resources that a held call would have changed, and of its others."""
+HELD = "held"
+"""The `Resource.cause` of a resource that a held call would have changed."""
+NAMED = "named"
+"""The `Resource.cause` of the other resources of a held call."""
 
 
 class Revert(NamedTuple):
@@ -53,12 +55,12 @@ class Revert(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Roles:
-    """The parts that hosts have in a rollback. Any other member of a play is idle.
+    """How each host takes part in a rollback. Any other member of a play is idle.
 
     Attributes:
-        affected: The hosts that are returned.
-        reached: The hosts of the runs that are taken back. They run the plays that have no affected host.
-        elsewhere: The affected hosts that another revision returns, or that `--limit` leaves out.
+        affected: The hosts that are rolled back.
+        reached: The hosts of the reverted runs. They run the plays that have no affected host.
+        elsewhere: The affected hosts that are rolled back to another revision, or that `--limit` excludes.
         omitted: The members that are not contacted at all.
         with_revision: The hosts that had this revision before. On any other, its commands may do harm.
         reads_all: Whether idle hosts check their resources, too.
@@ -79,16 +81,16 @@ class Holding:
     Attributes:
         drains: The `pre_tasks` and `post_tasks` of rolling plays.
         draining_plays: The addresses of the rolling plays that have `pre_tasks`.
-        touched: The resources that the runs have changed.
-        transient: Those that an apply changes and changes back, as a drain does.
-        rewritten: The files and trees that they have changed as a whole, as keys of paths. All in them is touched.
-        tasks: The host, stable address and loop key of each task that has changed something in them.
+        touched: The resources that the reverted runs changed.
+        transient: Those that an apply changes and then restores, as a drain does.
+        rewritten: The files and trees that they changed as a whole, as keys of paths. All in them counts as touched.
+        tasks: The host, stable address and loop key of each task that changed something in those runs.
         free: The hosts, and the hosts with a task's stable address, for which nothing is held.
         removed: The resources that other runs have removed since the revision was applied.
         frozen: The resources and files that no task may change, because they get their state from the record.
         restored: Those of them that change. Their tasks report that as their own change.
         reverts: In a plan, by host, the reverts that are still to be added to the forecast.
-        as_wanted: In an apply, the resources that its plan has found right. Only the rollback can have changed them.
+        as_wanted: In an apply, the resources that its plan found as declared. Only the rollback can have changed them.
         held: In an apply, the resources that its plan has held.
     """
 
@@ -107,10 +109,10 @@ class Holding:
     reverts: Mapping[str, list[Revert]] = field(default_factory=dict[str, list[Revert]])
     as_wanted: Collection[Key] | None = None
     held: Collection[Key] = ()
-    _lacking: set[Key] = field(default_factory=set[Key])  # what held calls would have created
+    _not_created: set[Key] = field(default_factory=set[Key])  # what held calls would have created
     _entries: dict[str, Mapping[Key, LedgerEntry]] = field(default_factory=dict[str, Mapping[Key, LedgerEntry]])
-    _silent: set[str] = field(default_factory=set[str])  # the idle hosts that have not answered
-    _running_plays: dict[int, bool] = field(default_factory=dict[int, bool])
+    _unreachable: set[str] = field(default_factory=set[str])  # the idle hosts that have not answered
+    _running_plays: dict[int, bool] = field(default_factory=dict[int, bool])  # by id: whether `Roles.reached` run it
 
     def task_for(self, context: TaskContext, task: Task, host: str, *, contacts_host: bool) -> Task:
         """Return `task` as `host` runs it. An idle host skips its work, and cannot fail the others."""
@@ -123,7 +125,7 @@ class Holding:
             may_repeat = not is_drain and (host in self.roles.with_revision or traits.may_manage)
             gives_value = task.register and (never_changed(task) or may_repeat) and not traits.waits
             is_checked = self.roles.reads_all and traits.may_manage and not (traits.is_third_party or is_drain)
-            if host in self._silent or not (is_read(task) or gives_value or is_checked):
+            if host in self._unreachable or not (is_read(task) or gives_value or is_checked):
                 return replace(task, when=(False,), loop=None)
         return replace(task, ignore_errors=True, ignore_unreachable=True, notify=())
 
@@ -143,7 +145,7 @@ class Holding:
         return not (host in roles.reached and self._running_plays[play.id])
 
     def reverts_before(self, item: ItemRun, machine: Callable[[], str]) -> list[Resource]:
-        """Return the reverts that precede `item` on its `machine`, and that were not returned before."""
+        """Return the reverts that are due before `item` on its `machine`. Each is returned only once."""
         waiting = self.reverts.get(item.host, [])
         due = [each for each in waiting if Address(item.task.address).is_at_or_inside(each.address) or not each.address]
         if not due:
@@ -155,12 +157,15 @@ class Holding:
     async def send(
         self, item: ItemRun, claimant: Claimant, call: RemoteCall, examiner: Callable[[RemoteCall], Awaitable[Finding]]
     ) -> tuple[Finding, bool]:
-        """Make `call` with `examiner`, unless it is held. Also return whether the rollback restores what it names."""
+        """Make `call` with `examiner`, unless it is held.
+
+        Returns its outcome, and whether the rollback restores one of its resources from the record instead.
+        """
         is_probe = call.remote.request.check_mode
         try:
             return await self._send(_TaskCall(call, item, claimant.machine, claimant.key(), is_probe), examiner)
         except HostUnreachable:
-            self._silent.add(item.host)
+            self._unreachable.add(item.host)
             raise
 
     async def _send(
@@ -182,16 +187,20 @@ class Holding:
             created = (each for each in finding.resources if each.before is None and each.changes)
             self.rewritten.update(file_of(call.key_of(each)) for each in created if _is_path(each))
             return finding, False
-        self._lacking.update(key for key, each in resources.items() if each.before is None)
+        self._not_created.update(key for key, each in resources.items() if each.before is None)
         reads = tuple(map(_as_read, resources.values()))
         result = {key: value for key, value in probe.result.items() if key not in ("diff", "failed", "msg")}
-        result |= {"changed": False, NO_JOB_KEY: True} if call.item.task.async_seconds else {"changed": False}
+        result["changed"] = False
+        if call.item.task.async_seconds:
+            result[NO_JOB_KEY] = True
         return replace(probe, result=result, resources=reads, unsure=False), self._names_any(resources, self.restored)
 
     def _names_any(self, keys: Collection[Key], among: Collection[Key]) -> bool:
+        """Whether one of `keys` is `among` those keys, or lies in a file that is and is not `transient`."""
         return any(key in among or (file_of(key) in among and key not in self.transient) for key in keys)
 
     def _must_hold(self, call: _TaskCall, probe: Finding, resources: Mapping[Key, Resource]) -> bool:
+        """Whether `call` must not be made. `probe` is its outcome in check mode, which has these `resources`."""
         item = call.item
         if self._names_any(resources, self.frozen):
             return True
@@ -199,10 +208,11 @@ class Holding:
             return bool(resources or probe.result.get("changed") or not item.task.register)
         if item.host in self.free or (item.host, stable_address(item.task.address)) in self.free:
             return False
-        lacking = [key for key in self._lacking if key.scope == call.machine]
-        if probe.result.get("failed") and any(key.identity in str(call.call.args) for key in lacking):
+        # A call that needs what a held call would have created is held too.
+        not_created = [key for key in self._not_created if key.scope == call.machine]
+        if probe.result.get("failed") and any(key.identity in str(call.call.args) for key in not_created):
             return True
-        if any(Key(key.scope, *need) in lacking for key, each in resources.items() for need in each.missing):
+        if any(Key(key.scope, *need) in not_created for key, each in resources.items() for need in each.missing):
             return True
         # After a refresh of the package lists, the call may find upgrades that its probe did not.
         changing = {key: each for key, each in resources.items() if each.changes or (probe.unsure and each.moving)}
@@ -212,6 +222,7 @@ class Holding:
         return not all(self._may_change(call, key, each) for key, each in named.items())
 
     def _may_change(self, call: _TaskCall, key: Key, resource: Resource) -> bool:
+        """Whether the rollback may make the change `resource`."""
         if key in self.touched or key in self.transient or _starts_service(resource):
             return True
         if not self.rewritten.isdisjoint(at_and_above(key)):
@@ -225,17 +236,22 @@ class Holding:
             return True
         if resource.before is not None or not _is_path(resource):
             return False
-        # A download of the revision may have gone since, with the rest of /tmp.
+        # A file that the revision downloads may have been deleted since, with the rest of /tmp.
         is_task_touched = (call.item.host, stable_address(call.item.task.address), call.loop_key) in self.tasks
         return entry is None or entry.attributes is None or is_task_touched
 
 
 def _as_read(resource: Resource) -> Resource:
-    before, cause = resource.before, HELD if resource.changes else NAMED
+    """Return `resource` as a held call reports it: read, and unchanged."""
     return Resource(
-        id=resource.id, change=Change.READ, endpoint=resource.endpoint, before=before, after=before, cause=cause,
+        id=resource.id,
+        change=Change.READ,
+        endpoint=resource.endpoint,
+        before=resource.before,
+        after=resource.before,
+        cause=HELD if resource.changes else NAMED,
         secret=resource.secret,
-    )  # fmt: skip
+    )
 
 
 class _TaskCall(NamedTuple):

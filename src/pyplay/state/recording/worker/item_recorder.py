@@ -78,7 +78,7 @@ def replay_key_name(task: Task, host: str, item: int | None) -> tuple[Any, ...]:
     """Return the name of the replay key of an item, or of the task itself if `item` is None.
 
     That is its host, its task's address and its position in the loop. Under `run_once`, the key does not depend on the
-    host. A task that is repeated has no address in its key, and so reads afresh.
+    host. A task that is repeated has no address in its key, and so reads its values again.
     """
     owner = "" if task.run_once is True else host
     is_repeated = task.attempt is not None and task.attempt.is_repeated
@@ -118,7 +118,7 @@ class ItemRecorder:
         self.tainted = False  # whether the next apply must replace the item's resources, after a failure
         self.taints_if_unfinished = False  # whether they are of no use until its `after_*` actions have run
         self._is_unanswered = False  # the last call got no answer, so it may or may not have changed the host
-        self._is_restored = False  # a rollback restores one of its resources from the record, in its place
+        self._is_restored = False  # whether a rollback restores one of its resources from the record instead
         self.rules: dict[str, Any] = {}
         self.replacement: Replacement | None = None
         self.steps_before: tuple[Step, ...] = ()
@@ -165,24 +165,24 @@ class ItemRecorder:
             return None
         if any(resource.changes for resource in self.resources):
             return Verdict.CHANGE
-        if result.get("changed") and not self._only_owes_change():
+        if result.get("changed") and not self._has_only_pending_change():
             return Verdict.ACTION
         return Verdict.NONE
 
-    def _only_owes_change(self) -> bool:
+    def _has_only_pending_change(self) -> bool:
         """Whether the item has changed nothing, but must say `changed` for a pending load or for a rollback."""
         item = self.item
         view = self.ledger_view
         # `view.loads` has the items that have one. Only a task with `register` can tell others that it has changed.
-        may_owe = self._is_restored or (view is not None and view.loads and item.task.register)
-        if view is None or not may_owe or any(each.changes for each in self.resources):
+        may_be_pending = self._is_restored or (view is not None and view.loads and item.task.register)
+        if view is None or not may_be_pending or any(each.changes for each in self.resources):
             return False
         return self._is_restored or view.owes_change(item.host, item.task.address, self.claimant.key())
 
     def with_owed_change(self, answer: Result) -> Result:
-        """Return the `answer` of the item's action, as a change if it owes one."""
+        """Return the `answer` of the item's action, with `changed` set if a pending load or a rollback needs that."""
         has_succeeded = not (answer.get("failed") or answer.get("skipped") or answer.get("unreachable"))
-        if has_succeeded and self._only_owes_change():
+        if has_succeeded and self._has_only_pending_change():
             return {**answer, "changed": True}
         return answer
 
@@ -204,7 +204,7 @@ class ItemRecorder:
         if self.only_shown:
             fields["secret"] = True  # the safe value, which saves the search for secrets
         elif self.ledger_view is not None:
-            has_run = self.ledger_view.records and not (self.is_check_mode or self._only_owes_change())
+            has_run = self.ledger_view.records and not (self.is_check_mode or self._has_only_pending_change())
             fields |= step_fields(item, key, self.claimant.route, fields["calls"], has_run=has_run)
         return Step(
             arguments=to_stored(item.arguments),
@@ -245,7 +245,7 @@ class ItemRecorder:
         return self._machines[target]
 
     def _machine_of(self, target: str) -> str:
-        """Work out the machine from the variables of `target`, for an item whose connection is not known yet."""
+        """Derive the machine from the variables of `target`, for an item whose connection is not known yet."""
         kind = self._connection_kind(target)
         action = traits_of(self.item.task.resolved_action)
         # A network device runs no Python, so an ordinary module runs on the controller instead.
@@ -258,7 +258,7 @@ class ItemRecorder:
         return is_third_party and self._connection_kind(self.item.target) in DEVICE_KINDS
 
     def _connection_kind(self, target: str) -> str:
-        """Return the kind of connection that the variables of `target` ask for, or "" if they cannot be read."""
+        """Return the kind of connection that the variables of `target` select, or "" if they cannot be read."""
         context = self.item.context
         task = self.item.task
         try:
@@ -305,9 +305,8 @@ class ItemRecorder:
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
         identifying_call = call._replace(options={**call.options, "identify": True})  # the host adds its machine id
         if self.item.context.early_answers and not (self.ledger_view.records or self.ledger_view.trusts):
-            identifying_call = await self.ledger_view.last_calls.reading_ahead(
-                self.item, self.claimant, identifying_call
-            )
+            last_calls = self.ledger_view.last_calls
+            identifying_call = await last_calls.reading_ahead(self.item, self.claimant, identifying_call)
         try:
             finding = known_finding() if known_finding else await self._unless_held(identifying_call, examiner)
         except (HostUnreachable, RunnerError, asyncio.CancelledError) as error:

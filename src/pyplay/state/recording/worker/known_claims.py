@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class KnownClaims:
-    """What the ledger held when this worker first asked."""
+    """The claims that the ledger held when this worker first read their scope."""
 
     def __init__(self, reads: RoundReads, stack: str, machines: SeenMachines) -> None:
         self._reads = reads
@@ -39,8 +39,8 @@ class KnownClaims:
 
     def holds(self, report: Report) -> bool:
         """Whether `report` need not be sent. The apply needs a `listing` for the tree's manifest."""
-        is_news = report.tainted or report.resource.listing or hash(report.key) in self._outdated
-        return not is_news and self.has_claim(report)
+        must_be_sent = report.tainted or report.resource.listing or hash(report.key) in self._outdated
+        return not must_be_sent and self.has_claim(report)
 
     def has_claim(self, report: Report) -> bool:
         """Whether the ledger has the claim of `report`, and the same values for the attributes that it manages."""
@@ -83,7 +83,7 @@ def entries_in(ledger: Ledger, scope: str) -> list[LedgerEntry]:
 
 
 def is_reliable(entry: LedgerEntry) -> bool:
-    """Whether `entry` shows its resource as its tasks want it."""
+    """Whether `entry` shows its resource as its tasks declare it."""
     if entry.tainted:  # the next apply must replace the resource
         return False
     if entry.accepted:  # it holds drift that the user has accepted, and that a task may undo

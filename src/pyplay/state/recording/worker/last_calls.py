@@ -1,4 +1,4 @@
-"""The module calls that the ledger records for a host's tasks. A plan expects the same calls, and reads ahead."""
+"""Predict a plan's module calls from those that the ledger records, so that they can be sent ahead of their tasks."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ class LastCalls:
         self._arguments: dict[str, ModuleOptions | None] = {}  # by digest; hosts share most of them
 
     async def reading_ahead(self, item: ItemRun, claimant: Claimant, call: RemoteCall) -> RemoteCall:
-        """Return the probe `call` of `item`. If that is recorded, it now sends the next recorded calls, too."""
+        """Return the probe `call` of `item`. If the ledger records it, it also sends the recorded calls that follow."""
         # Arguments may be secret, so they go only to the machine that has had them before. It must have answered once.
         binding = self._machines.binding_of(claimant.machine)
         if not (binding and call.remote.request.check_mode and await may_read_ahead(item, call)):
@@ -87,7 +87,7 @@ class LastCalls:
         return latest
 
     def _read_together_with(self, host: str) -> None:
-        """Read the calls of `host`, and of others that have begun the same task. The ledger may be far away, too."""
+        """Read the calls of `host`, and of others that have begun the same task, to save round trips to the ledger."""
         ledger = self._ledger
         others = [str.__str__(other) for other in self._reads.hosts if other not in self._recorded]
         group = {host, *others[:GROUP_SIZE]}

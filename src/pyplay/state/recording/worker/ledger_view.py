@@ -1,7 +1,7 @@
 """A worker's access to the ledger: what it looks up there, and what it asks the controller to record.
 
 The controller writes the ledger (`ledger_recorder`), from the `LedgerNotes` that workers attach to task results.
-`LedgerView.notes` makes those. It leaves out what the ledger already holds, since most runs change little, and the
+`LedgerView.notes` makes those. It omits what the ledger already holds, since most runs change little, and the
 controller would otherwise have to process every resource of every host.
 
 `LedgerView` is the one object that a worker gets for the ledger. So it also holds the helpers that answer the worker's
@@ -146,9 +146,8 @@ class LedgerView:
 
     def left_homes(self, scope: str) -> Mapping[str, str]:
         """Return the homes that remain of the removed users in `scope`, also of those that this run has replaced."""
-        return (
-            left_homes([*entries_in(self.reads.view_for(scope), scope)]) | ObservedFiles(self.ledger, scope).left_homes
-        )
+        recorded = left_homes(entries_in(self.reads.view_for(scope), scope))
+        return recorded | ObservedFiles(self.ledger, scope).left_homes
 
     def hidden_paths(self, machine: str) -> set[str]:
         """Return the files of `machine` whose names hold a secret. The caller adds those of this run."""
@@ -205,9 +204,8 @@ class LedgerView:
         """Return the resources and machines that the controller must record for one task's `steps`, or None."""
         new_reports: list[Report] = []
         for step in steps:
-            if self.records and (
-                step.irreversible or step.may_write
-            ):  # it did, or may have done, what no undo takes back
+            may_be_irreversible = step.irreversible or step.may_write
+            if self.records and may_be_irreversible:
                 new_reports.append(action_report(self.stack, host, step, self.ledger.codec))
             if self.records and not self.is_recorded(host, step):
                 step_reports = self.reports_of(host, step)
@@ -244,7 +242,7 @@ class LedgerView:
     def is_recorded(self, host: str, step: Step) -> bool:
         """Whether `step` changes nothing, and the ledger already holds everything that it reports.
 
-        Such resources go into the task's `notes` as confirmed, so the controller knows that they are still wanted.
+        Such resources go into the task's `notes` as confirmed, so the controller knows that they are still declared.
         """
         if self.machines.is_replaced(_machine_of(step, host)) or any(resource.changes for resource in step.resources):
             return False

@@ -1,7 +1,7 @@
 """Refuse a module call that would remove a resource which has `prevent_destroy`, just before the call is sent.
 
-The arguments alone do not say what a call removes: `file: state=absent` on /srv also takes a protected /srv/data with
-it. So the call is first tried in check mode, and what it would destroy is compared with the rules in the ledger.
+The arguments alone do not say what a call removes: `file: state=absent` on /srv also deletes a protected /srv/data.
+So the call is first tried in check mode, and what it would destroy is compared with the rules in the ledger.
 """
 
 from __future__ import annotations

@@ -45,18 +45,15 @@ class RecordedAnswers:
     def resources_of(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
         """Return the recorded resources of a call, marked as unchanged, so that a plan need not ask the host.
 
-        `claimant` is the tuple (stack, host, task address, item key). The result is empty unless both of these are
-        true:
-
-        - That item last applied the resources with the arguments `args`.
-        - The entries of the resources are still reliable.
+        `claimant` is the tuple (stack, host, task address, item key). The result is empty unless that item last applied
+        the resources with the arguments `args`, and their entries are still reliable.
         """
         calls = self._calls_on(machine).get((*claimant, _path_in(args)), ())
         args_as_stored = portable_arguments(args)
         matching = [call for call in calls if call.args == args_as_stored]
         if not all(call.is_in_effect and is_reliable(call.entry) for call in matching):
             return ()
-        # A call that changes nothing does not report what it once made on the side, such as a parent directory.
+        # A call that changes nothing does not report its earlier side effects, such as a parent directory.
         return tuple(_unchanged_resource(call.entry) for call in matching if not call.claim.implied)
 
     def _calls_on(self, machine: str) -> Mapping[tuple[str, ...], list[_RecordedCall]]:
@@ -81,7 +78,7 @@ def _path_in(args: ModuleOptions) -> str:
 
 
 def _shared_files(entries: Sequence[LedgerEntry]) -> set[str]:
-    """Return the paths that different calls manage, as a whole or in part. Only the host knows whose work has lasted.
+    """Return the paths that different calls manage, as a whole or in part. Only the host shows which call prevailed.
 
     A link may have replaced a copied file, or a copy may have overwritten a line, although they share no attribute.
     """

@@ -1,7 +1,7 @@
 """Decide which recorded cloud resource a task means, so that `cloud_calls` can give its id to the module.
 
-Say that the task "Machine" has created the instance `web`. If the task is renamed, the instance's name still finds it.
-If the instance is renamed to `web-01`, the task's address does. A wrong match would rename another machine, so an
+For example, the task "Machine" has created the instance `web`. If the task is renamed, the instance's name still finds
+it. If the instance is renamed to `web-01`, the task's address does. A wrong match would rename another machine, so an
 address is not used if only its position tells the task from another one.
 """
 

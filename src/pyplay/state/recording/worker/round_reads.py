@@ -1,4 +1,4 @@
-"""Read the ledger for all hosts that have started a task together in a worker, and not for one host at a time."""
+"""Read the ledger once for all hosts that start a task together in a worker, to save a round trip for each."""
 
 from __future__ import annotations
 

@@ -91,7 +91,7 @@ class RuleRecords:
             for resource in step.managed:
                 key = key_of(host, step, resource)
                 self._applied_rules[key.scope].setdefault(key, []).append(step.lifecycle)
-                self._protections.pop(key.scope, None)  # they are worked out again with the new rule
+                self._protections.pop(key.scope, None)  # they are recomputed with the new rule
 
     @cached_property
     def _trigger_tasks(self) -> set[tuple[str, str]]:

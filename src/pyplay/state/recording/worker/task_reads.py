@@ -1,10 +1,10 @@
 """In a worker, log what each task reads while it decides which resources to manage, and attach that to its result.
 
-A prune needs this to tell why a resource is no longer asked for. Only some reads can be the reason:
+A prune needs this to tell why a resource is no longer declared. Only some reads can be the reason:
 
     - copy:
         dest: "/etc/{{ site }}.conf"    # names the resource
-        content: "{{ text }}"           # only fills it, and is left out
+        content: "{{ text }}"           # only fills it, and is ignored
       when: enabled                     # decides, if it is false
 
 `base.source.read_log` collects the reads of each keyword and option, and this module sorts them into a `TaskReads`.
@@ -104,7 +104,7 @@ class _LoggedTask(ReadLog):
         return value
 
     def _note_value(self, part: Part, value: Any) -> None:
-        """Note the values that can leave a resource out: a false condition, and a list such as `name: [git, jq]`."""
+        """Note the values that can exclude a resource: a false condition, and a list such as `name: [git, jq]`."""
         if part[0] == "when" and not value.holds:
             self._false_conditions.add(part)
         elif part[0] == "option" and is_list(value):
@@ -151,7 +151,7 @@ class _LoggedTask(ReadLog):
             return "deciding"  # for the tasks that read its variables or groups
         keyword = part[0]
         if keyword == "when":
-            return ""  # a condition that holds leaves nothing out
+            return ""  # a condition that holds excludes nothing
         if keyword != "option" or part in self._lists or self._task.kind in INCLUDES:
             return "deciding"  # a loop, a list or an included file says how many resources there are
         _, option = part
@@ -173,7 +173,7 @@ class _LoggedTask(ReadLog):
 
 
 def _as_in_condition(read: Read) -> Read:
-    """A condition that looks for a file usually asks whether the work has been done already."""
+    """Return `read` as a condition logs it. A check for a file usually tests whether the work is already done."""
     if read.kind in (read_log.FILE, read_log.FILES):
         return Read(read_log.STATE, "its condition checks files, and so may depend on the host's state")
     return read

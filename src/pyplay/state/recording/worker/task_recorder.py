@@ -68,14 +68,14 @@ class TaskRecorder:
         view = self._ledger_view
         if view is not None and finished.looped and finished.register and view.owes_change(run.host, run.task.address):
             finished = replace(finished, result={**finished.result, "changed": True})  # the item itself may be gone
-        steps = tuple(step for ended in self._run.outcomes for step in steps_of(ended))
+        steps = tuple(step for ended in run.outcomes for step in steps_of(ended))
         if not steps:
             return finished
-        host = str.__str__(self._run.host)
+        host = str.__str__(run.host)
         notes = None
-        if self._ledger_view is not None:
-            notes = self._ledger_view.notes(host, steps)
-            self._ledger_view.lifecycle.result_received(host, steps)
+        if view is not None:
+            notes = view.notes(host, steps)
+            view.lifecycle.result_received(host, steps)
         return replace(finished, attachments=Attachments(steps if sends_steps else (), notes))
 
 

@@ -86,7 +86,7 @@ def _events_of(host: str, step: Step) -> Iterator[ChangeEvent]:
     scope = step.scope or host
     if step.is_uncertain:
         yield ChangeEvent(key, Change.UPDATE, attributes=None, sure=False, scope=scope)
-    elif step.replacement is not None and step.replacement.forced:  # it is made anew, whatever its attributes
+    elif step.replacement is not None and step.replacement.forced:  # it is recreated, whatever its attributes
         yield ChangeEvent(key, Change.REPLACE, attributes=frozenset(), sure=step.replacement.sure, scope=scope)
     for resource in step.managed:
         before = resource.before or {}
