@@ -12,5 +12,5 @@ Suppose that somebody has edited `/etc/motd`, which a `copy` task manages, and t
 The same visit scans the watched directories, accounts and packages (`scanning`), and `unmanaged` compares them with the
 baseline. `findings` groups the differences, `causes` attributes them, and `acceptance` selects those to accept.
 
-`replayer` checks an entry that has no reading. `differences` remembers which differences are no drift.
+`replayer` checks an entry that has no reading. `differences` remembers which differences are not drift.
 """

@@ -37,7 +37,7 @@ class Accepted:
 
 
 class Acceptance:
-    """Accepts the changes that match `patterns`. If there are none, it accepts all, and with None, nothing.
+    """Selects the changes that match `patterns`. An empty list selects all changes, and None selects none.
 
     Attributes:
         unmatched: The patterns that have matched nothing so far.
@@ -49,9 +49,11 @@ class Acceptance:
         self.unmatched = dict.fromkeys(patterns or ())
         self._matchers = {pattern: matcher([pattern]) for pattern in self.unmatched if pattern}
 
-    def _takes(self, names: Iterable[str], run: Visit | None = None) -> bool:
+    def _selects(self, names: Iterable[str], run: Visit | None = None) -> bool:
         """Whether a change with one of `names`, which `run` has made, is accepted."""
-        names = [*names, *([run.id] if run else ())]
+        names = list(names)
+        if run:
+            names.append(run.id)
         matching = [each for each, matches in self._matchers.items() if each in names or any(map(matches, names))]
         for pattern in matching:
             self.unmatched.pop(pattern, None)
@@ -69,14 +71,14 @@ class Acceptance:
         for resource in drifted:
             key = resource.entry.key
             names = key.id.file, resource.entry.label, f"{key.kind}:{key.identity}", subject_of(resource.entry)
-            if self._takes(names, resource.run):
+            if self._selects(names, resource.run):
                 accepted.resources.append(resource)
                 accepted.changes.update(change.name for change in resource.side_effects)
         for command, is_done in commands.items():
-            if is_done is False and self._takes([command.path]):
+            if is_done is False and self._selects([command.path]):
                 accepted.command_paths.append(command)
         for finding in findings:
-            if self._takes([finding.name, source_of(finding.name)], finding.run):
+            if self._selects([finding.name, source_of(finding.name)], finding.run):
                 accepted.names.append(finding.name)
                 accepted.changes.update(change.name for change in (*finding.changes, *finding.side_effects))
             else:
@@ -88,7 +90,7 @@ class Acceptance:
     def _select_in_upgrade(self, upgrade: Upgrade, accepted: Accepted) -> None:
         """Add the parts of `upgrade` that match. With its last package, all of it is accepted."""
         changes = (*upgrade.packages, *upgrade.side_effects)
-        names = {change.name for change in changes if self._takes([change.name])}
+        names = {change.name for change in changes if self._selects([change.name])}
         accepted.names += sorted(names)
         packages = [change for change in upgrade.packages if change.name not in names]
         if upgrade.packages and not packages:

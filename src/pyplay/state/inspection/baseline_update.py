@@ -1,8 +1,8 @@
-"""Let the baselines of machines follow a run, or accept all their differences. See `ledger.baselines`.
+"""Update the baselines of machines after a run, or accept all their differences. See `ledger.baselines`.
 
 A run scans a machine before it first changes it, and again at its end. Only what differs between those scans is the
-run's own work. In between, the baseline's header has an `OpenRun`. If the last scan never comes, as after an interrupt,
-change times tell the run's work from later edits.
+run's own work. In between, the baseline's header has an `OpenRun`. If the last scan never happens, as after an
+interrupt, change times tell the run's work from later edits.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ class BaselineUpdate:
     """Collects the scans of one run.
 
     Attributes:
-        earlier: By machine, the scans from before the run's changes. A later one is root's.
+        earlier: By machine, the scans from before the run's changes. If there is a second one, it was made as root.
         crontabs: By machine, the users whose crontabs the run has changed. A user can write one, but not scan it.
         key_files: By machine, the files in which tasks manage authorized keys. They are watched wherever they are.
         unpacked: By machine, the files that the run has written from an archive or a checkout.
@@ -71,7 +71,9 @@ class BaselineUpdate:
         """Return what the next `Header.watched` of `machine` has."""
         directories = self._settings.watched_directories
         watched = {*directories, *(f"key:{path}" for path in self.key_files.get(machine, ()))}
-        return watched.union(["user:"] if watches_system(directories) else (), header.watched if header else ())
+        if watches_system(directories):
+            watched.add("user:")
+        return watched.union(header.watched if header else ())
 
     def _is_complete(self, machine: str, header: Header | None, route: JsonObject) -> bool:
         """Whether the baseline has all that a scan on `route` would cover."""
@@ -91,7 +93,12 @@ class BaselineUpdate:
         for machine, own_routes in routes.items():
             header = self._headers.get(machine)
             route = header and scanning_route(route or header.route for route in own_routes)
-            if route and all(becomes_root(route) > becomes_root(scan.route) for scan in self.earlier.get(machine, ())):
+            if not route:
+                continue
+            # A machine is scanned a second time only to see more, as root.
+            earlier = self.earlier.get(machine, ())
+            is_first_as_root = becomes_root(route) and not any(becomes_root(scan.route) for scan in earlier)
+            if not earlier or is_first_as_root:
                 scanners[machine] = Scanner.of(self._settings, route, self._watched(machine, header))
         return scanners
 
@@ -107,9 +114,10 @@ class BaselineUpdate:
         # Without that record, `drift` only lists more after an interrupt.
         with suppress(PyplayError), RunTimes(self._settings) as history:
             for group in in_groups(scans):
-                update(self._ledger, partial(self._opening, {name: scans[name] for name in group}, history))
+                group_scans = {name: scans[name] for name in group}
+                update(self._ledger, partial(self._open_run_transaction, group_scans, history))
 
-    def _opening(self, scans: Mapping[str, Scan], history: RunTimes) -> Transaction:
+    def _open_run_transaction(self, scans: Mapping[str, Scan], history: RunTimes) -> Transaction:
         """Return the transaction that opens a run on the machines. The work of the last open run is accepted."""
         view, transaction = self._view(scans, BASELINE_KINDS), Transaction()
         for machine, scan in scans.items():
@@ -117,19 +125,23 @@ class BaselineUpdate:
             if header is None or baseline is None or not is_proven(MACHINE.read(view, machine), scan.identity):
                 continue
             contents = scan.contents(view.codec)
-            now, following = contents.manifest, None
+            now = contents.manifest
+            new_baseline = None
             differing = {path for path, _ in baseline.differences(now)}
             if differing and header.open_run is not None:
                 last_run = history.with_end(header.open_run, None if machine == CONTROLLER else [machine])
                 own = {path for path in differing if last_run.has_changed(path, contents.time_of(path))}
-                following = baseline.with_some_of(now, own)
+                new_baseline = baseline.with_some_of(now, own)
                 differing -= own
             run = OpenRun(scan.began, scan.skew, now.roots, now.closed, sorted(differing))
-            transaction.put.extend(storing(view, machine, header._replace(open_run=run), following))
+            transaction.put.extend(storing(view, machine, header._replace(open_run=run), new_baseline))
         return transaction
 
     def last_scanners(self, routes: Routes, passing: Collection[str]) -> dict[str, Scanner]:
-        """Return the scans to make after a run has used `routes`. The `passing` machines get no first baseline."""
+        """Return the scans to make after a run has used `routes`.
+
+        The machines in `passing`, which the run has only passed through, get no baseline unless they have one.
+        """
         machines = {*routes, *self.earlier} if self._settings.watched_directories else ()
         scanners: dict[str, Scanner] = {}
         for machine, header in headers_of(self._ledger, machines).items():
@@ -148,10 +160,10 @@ class BaselineUpdate:
         headers = headers_of(self._ledger, scans)
         changed = [name for name in headers if not self._is_unchanged(headers[name], name, scans[name])]
         for group in in_groups(self.earlier.keys() - changed):
-            update(self._ledger, partial(self._closing, group, scans))
+            update(self._ledger, partial(self._close_run_transaction, group, scans))
         for group in in_groups(changed):
             contents = {machine: scans[machine].contents(self._ledger.codec) for machine in group}
-            update(self._ledger, partial(self._transaction, scans, contents, accepts_all=accepts_all))
+            update(self._ledger, partial(self._baseline_transaction, scans, contents, accepts_all=accepts_all))
             for machine, each in contents.items():
                 phrases = (*each.problems, *unwatchable_paths(self._settings, each.manifest, each.missing))
                 yield from ((machine, phrase) for phrase in phrases)
@@ -177,7 +189,7 @@ class BaselineUpdate:
             return False
         return {each.reports for each in self.earlier.get(machine, ())} == {scan.reports}
 
-    def _closing(self, machines: Sequence[str], unchanged: Collection[str]) -> Transaction:
+    def _close_run_transaction(self, machines: Sequence[str], unchanged: Collection[str]) -> Transaction:
         """Return the transaction that drops the open run of the `unchanged` machines, and ends that of the others."""
         view, transaction = self._view(machines, (MACHINE, BASELINE)), Transaction()
         for machine in machines:
@@ -188,12 +200,14 @@ class BaselineUpdate:
                 transaction.put.extend(storing(view, machine, header._replace(open_run=ended), None))
         return transaction
 
-    def _transaction(
+    def _baseline_transaction(
         self, scans: Mapping[str, Scan], contents: Mapping[str, Contents], *, accepts_all: bool
     ) -> Transaction:
         view, transaction = self._view(contents, (*BASELINE_KINDS, OBSERVED)), Transaction()
         for machine, now in contents.items():
-            scan, old, baseline = scans[machine], header_of(view, machine), baseline_of(view, machine)
+            scan = scans[machine]
+            old = header_of(view, machine)
+            baseline = baseline_of(view, machine)
             watched = sorted(self._watched(machine, old).difference(now.too_large))
             header = Header(watched, scan.route, now.is_root, scan.identity["binding"], scan.identity["id"])
             if old is not None and old.is_root and not now.is_root:
@@ -210,6 +224,7 @@ class BaselineUpdate:
         return transaction
 
     def _after_run(self, view: Ledger, machine: str, baseline: Manifest, now: Contents) -> Manifest:
+        """Return `baseline` with the changes that the run has made between its first scans and `now`."""
         known = MACHINE.read(view, machine)
         scans = [each for each in self.earlier.get(machine, ()) if is_proven(known, each.identity)]
         earlier = [each.contents(view.codec).manifest for each in scans]

@@ -52,7 +52,7 @@ async def read_by_name(
         finding = await examine(remote, *observing_call(names, options), Terms(identify=identify))
         found.resources.update((resource.id, resource) for resource in finding.resources if resource.id in options)
         reported = finding.result.get(TREES)
-        trees = map(tree_state, reported if is_list(reported) else ())  # in the order in which they were asked for
+        trees = map(tree_state, reported if is_list(reported) else ())  # in the order of the request
         found.trees.update((name, next(trees, None)) for name in names if "tree" in options[name])
         found = found._replace(machine=finding.machine)
     return found

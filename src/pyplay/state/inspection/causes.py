@@ -61,7 +61,8 @@ class PackageCauses:
         self._evidence = evidence
         self._untimed = _Session(Upgrade(None))
         self._sessions: list[tuple[PackageRun, _Session]] = []  # newest first
-        session, ended = self._untimed, float("-inf")
+        session = self._untimed
+        ended = float("-inf")
         for run in evidence.package_runs:
             if run.began > ended + _SESSION_GAP:
                 session = _Session(Upgrade(run.began))
@@ -69,7 +70,8 @@ class PackageCauses:
             ended = run.ended
             self._sessions.append((run, session))
         self._sessions.reverse()
-        self._last_runs = {name: pair for pair in reversed(self._sessions) for name in pair[0].names}
+        # By package: the newest run that named it, and that run's session.
+        self._last_runs = {name: (run, session) for run, session in reversed(self._sessions) for name in run.names}
 
     @property
     def upgrades(self) -> list[Upgrade]:
@@ -87,7 +89,8 @@ class PackageCauses:
         dependencies: list[Finding] = []
         requested: list[Finding] = []
         for package in packages:
-            change, session = package.changes[0], self._run_of(package)[1]
+            change = package.changes[0]
+            _, session = self._run_of(package)
             if change.verb == "changed" and package.name not in drifted_by_name:
                 session.upgrade.packages.append(change)
                 session.is_upgrade = True
@@ -96,51 +99,52 @@ class PackageCauses:
             else:
                 session.requested.append(package)
                 requested.append(package)
-        others = [each for each in dependencies if not self._add(each, *self._run_of(each))]
-        others += (each for each in findings if each.kind != "package" and not self._add_by_time(each))
+        others = [each for each in dependencies if not self._attribute(each, *self._run_of(each))]
+        others += (each for each in findings if each.kind != "package" and not self._attribute_by_time(each))
         is_present = {subject_of(entry): entry.attributes is not None for entry in entries}
         for package in requested:
             if resource := drifted_by_name.get(package.name):
                 resource.side_effects += (*package.changes, *package.side_effects)
-            elif is_present.get(package.name) != (package.verb == "created"):
+            elif is_present.get(package.name) != (package.verb == "created"):  # no task declares it so
                 others.append(package)
         return others
 
     def _run_of(self, package: Finding) -> tuple[PackageRun | None, _Session]:
         return self._last_runs.get(_package_name(package), (None, self._untimed))
 
-    def _owner(self, run: PackageRun | None, session: _Session) -> Finding | Upgrade | None:
+    def _cause_of(self, run: PackageRun | None, session: _Session) -> Finding | Upgrade | None:
         """Return the cause of what has changed during `run`."""
         named = [each for each in session.requested if run and _package_name(each) in run.names]
         if named:
             return named[0]
         return session.upgrade if session.is_upgrade else next(iter(session.requested), None)
 
-    def _add(self, finding: Finding, run: PackageRun | None, session: _Session) -> bool:
-        """Make `finding` a side effect of what `run` has done. Return whether there is such a thing."""
-        owner = self._owner(run, session)
+    def _attribute(self, finding: Finding, run: PackageRun | None, session: _Session) -> bool:
+        """Make `finding` a side effect of the install, removal or upgrade in `run`. Return whether there is one."""
+        owner = self._cause_of(run, session)
         if owner is not None:
             owner.side_effects += (*finding.changes, *finding.side_effects)
         return owner is not None
 
-    def _add_by_time(self, finding: Finding) -> bool:
+    def _attribute_by_time(self, finding: Finding) -> bool:
+        """Attribute `finding` to the package run during which it changed. Return whether there is such a cause."""
         change = finding.changes[0]
         is_packaged = self._is_packaged(change)
         for run, session in self._sessions:
             if not run.began <= change.time <= run.ended:
                 continue
             if finding.kind == "file" and (is_packaged or self._is_generated(change, run)):
-                return self._add(finding, run, session)
-            # A new package may bring an account. But an upgrade must never hide one.
-            if finding.kind in ("user", "group") and self._is_account_of(finding, self._owner(run, session)):
-                return self._add(finding, run, session)
+                return self._attribute(finding, run, session)
+            # A new package may create an account. But an upgrade must never hide one.
+            if finding.kind in ("user", "group") and self._is_account_of(finding, self._cause_of(run, session)):
+                return self._attribute(finding, run, session)
         if is_packaged and change.old is not None and change.old.origin == "package":
             self._untimed.upgrade.side_effects.append(change)
             return True
         return False
 
     def _is_packaged(self, change: Change) -> bool:
-        """Whether the file is as its package has installed it, or has gone with it, and has lost no local settings."""
+        """Whether the file is as its package installed it, or was removed with it, and lost no local settings."""
         if change.old is not None and change.old.origin == "local":
             return False
         if change.new is None:
@@ -168,7 +172,7 @@ class PackageCauses:
 
 
 def _has_only_new_content(change: Change) -> bool:
-    """Whether a file has kept its access, or is new and not writable by all, which no package allows in /etc."""
+    """Whether only a file's content changed. A new file counts too, unless it is world-writable."""
     if change.old is not None:
         return list(change.fields) == ["content"]
     return change.state.type == stat.S_IFLNK or not change.state.mode & stat.S_IWOTH
@@ -177,7 +181,7 @@ def _has_only_new_content(change: Change) -> bool:
 class RegularRuns:
     """Finds the regular runs that the ledger lacks: those of `hosts` in the history, and those of ansible-core.
 
-    The machine's clock is ahead by `skew`.
+    `skew` is the number of seconds by which the machine's clock is ahead.
     """
 
     def __init__(
@@ -194,17 +198,17 @@ class RegularRuns:
         ]
 
     def _run_at(self, time: float, names: Collection[str] = ()) -> Visit | None:
-        """Return the run that was at work at `time`. With `names`, it must have reported a change of one of those."""
+        """Return the run that was active at `time`. With `names`, it must have reported a change of one of those."""
         moment = time - self._skew
         for visit in (*self._history.visits(moment, self._hosts), *self._core_runs):
-            is_at_work = visit.kind in ("run", "resume") and visit.began <= moment <= visit.ended
+            is_active = visit.kind in ("run", "resume") and visit.began <= moment <= visit.ended
             has_named = not names or any(name in visit.changed for name in names)
-            if is_at_work and has_named and not RUN.stored(self._ledger, visit.id).exists:
+            if is_active and has_named and not RUN.stored(self._ledger, visit.id).exists:
                 return visit
         return None
 
     def of_finding(self, finding: Finding) -> Visit | None:
-        """Return the run that has made `finding`. A time that it shares with other things is not enough."""
+        """Return the run that caused `finding`. For an account, key or deletion, the name must match too."""
         change = finding.changes[0]
         if finding.kind in ("file", "package") and finding.verb != "deleted":
             return self._run_at(change.time)

@@ -1,6 +1,6 @@
 """Compare an entry with what has been read on its host. If the user accepts the drift, update the entry.
 
-An entry is compared with its reading. One without a reading is compared with what its tasks ask for (see `replayer`).
+An entry is compared with its reading. One without a reading is compared with what its tasks declare (see `replayer`).
 """
 
 from __future__ import annotations
@@ -35,8 +35,8 @@ class Comparison(NamedTuple):
         names: Those that have drifted.
         reason: What has drifted besides them, such as the files of a tree.
         not_probed: Why it could not be compared in full.
-        note: A change that is no drift, but may matter.
-        is_gone: Whether nothing is left of it. For an archive or a checkout, that goes by its files.
+        note: A change that is not drift, but may matter.
+        is_gone: Whether nothing is left of it. For an archive or a checkout, its files decide that.
     """
 
     observed: Attributes | None = None
@@ -83,7 +83,7 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     note = "" if "groups" in names else _added_groups(entry, observed)
     if key.kind == "sysctl" and not names and _is_not_in_effect(observed or {}):
         note = "the running kernel's value differs from the file; check that the file is read at boot"
-    if entry.reading and not note:  # if two stacks want it differently, the next apply of the other one will change it
+    if entry.reading and not note:  # if two stacks declare it differently, the other one's next apply will change it
         note = conflict_of_stacks(entry, ledger.arguments)
     return Comparison(observed, names, reason, not_probed or _unread_attributes(entry, observed), note, is_gone)
 
@@ -93,7 +93,7 @@ def _is_not_in_effect(parameter: Attributes) -> bool:
 
 
 def _new_differences(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> list[Difference]:
-    """Return the differences in the files of `entry`, without those that are known to be no drift."""
+    """Return the differences in the files of `entry`, without those that are known not to be drift."""
     override = Override(entry.override, ledger.codec)
     return [difference for difference in answer.differences.get(entry.key, ()) if not override.has(difference)]
 
@@ -144,7 +144,7 @@ def _unread_attributes(entry: LedgerEntry, observed: Attributes | None) -> NotPr
 
 
 def _added_groups(entry: LedgerEntry, observed: Attributes | None) -> str:
-    """Return a note on the groups that a user has joined since the apply. They may bring rights that nobody meant."""
+    """Return a note on the groups that a user has joined since the apply. They may grant unintended rights."""
     expected = expected_state(entry) or {}
     if entry.key.kind != "user" or not entry.reading or "groups" not in expected or "groups" in entry.secret:
         return ""

@@ -1,7 +1,7 @@
-"""How the files of a resource differ from what its tasks want, and which of these differences are no drift.
+"""Describe how the files of a resource differ from what its tasks declare, and which differences are not drift.
 
-Say that a task sets `owner` on `/srv/app` with `recurse`, and a later task gives one file in it to another user. The
-first task would change that file again, but nothing has drifted. So the entry remembers that difference.
+For example, a task sets `owner` on `/srv/app` with `recurse`, and a later task gives one file in it to another user.
+The first task would change that file again, but nothing has drifted. So the entry remembers that difference.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ CONTENT, ATTRIBUTES, TIME, FILES = "content", "attributes", "time", "files"  # s
 
 
 class Difference(NamedTuple):
-    """One `aspect` in which a file differs from what a task wants, and its present `value`."""
+    """One `aspect` in which a file differs from what a task declares, and its present `value`."""
 
     file: str
     aspect: str
@@ -34,9 +34,9 @@ class Difference(NamedTuple):
 
 
 class Override:
-    """The differences of a resource that are no drift. `LedgerEntry.override` has a keyed digest of each.
+    """The differences of a resource that are not drift. `LedgerEntry.override` has a keyed digest of each.
 
-    Release 0.7 added `!` to the digest of a difference that a command had made on purpose. It is drift if that is gone.
+    pyplay 0.7 added `!` to the digest of a difference that a command had made on purpose. Its absence is drift.
     """
 
     def __init__(self, text: str, codec: RowCodec) -> None:
@@ -50,7 +50,7 @@ class Override:
         return " ".join(sorted(_digest(codec, each) for each in differences))
 
     def has(self, difference: Difference) -> bool:
-        """Whether `difference` is no drift."""
+        """Whether `difference` is recorded, and so is not drift."""
         return _digest(self._codec, difference) in self._all
 
     def is_intact(self, differences: Iterable[Difference]) -> bool:

@@ -54,8 +54,8 @@ if TYPE_CHECKING:
 class DriftCheck:
     """One check of what `ledger` records for `hosts`, in `stack` or in all stacks. The methods raise AuthorError.
 
-    `is_given_up` says of a changed entry, and of whether only a task could object to the change, that no task wants
-    it as it was.
+    `is_given_up` tells whether a changed entry is obsolete, so that its change is not drift. See
+    `recording.controller.last_declared.is_given_up`.
 
     Attributes:
         scopes: The scopes whose entries each machine reads.
@@ -116,7 +116,8 @@ class DriftCheck:
         document = document_of(self._reports, accepted=acceptance.takes_all)
         if accepted:
             document["unmatched"] = [project.secrets.mask(pattern) for pattern in acceptance.unmatched]
-        # A host that the inventory lacks may have been retired. Only a whole inventory of these machines can say so.
+        # A host that the inventory lacks may have been retired. That is certain only if the inventory was read in full,
+        # and is the one for these machines.
         is_related = project.options.limit or not project.inventory.hosts.keys().isdisjoint(self._reports)
         if self._not_in_inventory and not (is_related and all(project.inventory.parsed.values())):
             document |= {"complete": False, "not_in_inventory": self._not_in_inventory}
@@ -258,14 +259,14 @@ class DriftCheck:
         files.add_old_secrets(self._ledger)
 
     def _compare_entries(self, view: Ledger, answer: MachineState) -> list[Compared]:
-        """Return how each entry differs from `answer`, if at all. Those that no task wants any more are left out."""
+        """Return how each entry differs from `answer`, if at all. Those that no task declares any more are omitted."""
         scopes = [scope for scope in self.scopes[answer.machine] if scope != answer.machine or not answer.is_replaced]
         recorded = (entry for scope in scopes for entry in view.entries_without_members(scope).values())
         entries = (entry for entry in recorded if entry.key in answer.versions)
         compared: list[Compared] = []
         for entry in sorted(entries, key=lambda entry: entry.shown):
             comparison = compare(view, entry, answer)
-            # Only a task can want a resource to exist, to be absent, or to have what a repeated call would give it.
+            # These changes matter only while a task declares the resource.
             needs_task = comparison.is_gone or EXISTS in comparison.names or entry.key in answer.unmet
             if comparison.has_drifted and self._is_given_up(view, entry, needs_task):
                 self._given_up.add(entry.key)
@@ -283,7 +284,8 @@ class DriftCheck:
         writer = Writer(view, "")
         for resource in resources:
             entry = resource.entry
-            user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
+            claim = deciding_claim(entry, None)
+            user = claim.limited_user if claim else ""  # who has observed it
             accepted = with_drift_accepted(view, entry, answer, resource.comparison, transaction)
             transaction.put.append(writer.with_note_of_user(user, entry, accepted, transaction, changes=False))
         view.write(transaction)

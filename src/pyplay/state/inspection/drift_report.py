@@ -86,9 +86,8 @@ class MachineReport:
         if answer.is_replaced:
             self.status, self.reason = "replaced", _REPLACED
         for path, is_done in answer.commands.items():
-            resource = _describe(
-                Key(path.machine, "path", path.path or "(secret)"), [path.task], [path.host], [path.stack]
-            )
+            key = Key(path.machine, "path", path.path or "(secret)")
+            resource = _describe(key, [path.task], [path.host], [path.stack])
             if is_done is True:
                 self._unchanged += 1
             elif is_done is False:
@@ -100,7 +99,9 @@ class MachineReport:
             self._add_watched(answer, settings, () if accepts_all else answer.new_roots)
 
     def _add_watched(self, answer: MachineState, settings: Settings, new_roots: Sequence[str]) -> None:
-        problems, warnings, watched = [*answer.unwatched], list[str](), list[str]()
+        problems = list(answer.unwatched)
+        warnings: list[str] = []
+        watched: list[str] = []
         if any(root.startswith("/") for root in new_roots):
             problems.append(_NO_BASELINE)
         elif new_roots:  # an earlier release took the baseline, so their files are compared instead
@@ -182,7 +183,8 @@ def _describe_drift(entry: LedgerEntry, comparison: Comparison) -> _Resource:
 def _manager(entry: LedgerEntry, names: Collection[str]) -> dict[str, Any] | None:
     """Describe the last task that manages one of the drifted attributes `names`, unless its address is secret."""
     claims = [claim for claim in entry.claims if not claim.implied] or entry.claims
-    claim = ([each for each in claims if not set(names).isdisjoint(each.watched)] or claims)[-1]
+    managing = [claim for claim in claims if not set(names).isdisjoint(claim.watched)]
+    claim = (managing or claims)[-1]
     if claim.secret:
         return None
     return {"stack": claim.stack, "host": claim.host, "address": claim.address, "in_loop": bool(claim.item)}
@@ -220,9 +222,8 @@ def masked(project: Project, document: dict[str, Any]) -> dict[str, Any]:
             if "reason" in resource:
                 resource["reason"] = hide(resource["reason"])
         for change in host_report.get("unmanaged", ()):
-            change.update(
-                {name: hide(change[name]) for name in ("path", "summary", "side_effects", "written_by", "beside")}
-            )
+            for name in ("path", "summary", "side_effects", "written_by", "beside"):
+                change[name] = hide(change[name])
         for name in host_report.keys() & _MASKED_IN_FULL:
             host_report[name] = hide(host_report[name])
         for resource in host_report["drifted"]:
@@ -234,8 +235,9 @@ def masked(project: Project, document: dict[str, Any]) -> dict[str, Any]:
 
 
 def _shown_diff(project: Project, resource: ResourceId, diff: Mapping[str, Any]) -> str:
-    """Return what may be shown of `diff`. No task is behind it, so both sides are old text."""
-    is_private, syntax = not (project.shows_private_text or diff.get(IS_PUBLIC)), public_syntax([resource])
+    """Return what may be shown of `diff`. No task of this run rendered either side, so both may hold old secrets."""
+    is_private = not (project.shows_private_text or diff.get(IS_PUBLIC))
+    syntax = public_syntax([resource])
     if is_private and not public_changes(text := diff_text(diff, safe=str), syntax):
         return counted(text, syntax)
     shown = mask_value([project.secret_files.shown(diff, old_text.Writer())], project.secrets.mask)

@@ -93,12 +93,12 @@ async def diff_with_host(remote: Remote, path: str, applied: bytes, digest: str,
 async def diff_of_part(remote: Remote, module: str, args: Mapping[str, Any], file: str) -> dict[str, Any]:
     """Return the unmasked diff from the lines that a call would write to `file`, to those that it would replace.
 
-    `remote` is in check mode, and asks for diffs. Other lines are omitted, since they may be another task's secret.
+    `remote` is in check mode, with diffs on. Other lines are omitted, since they may be another task's secret.
     """
     reported = (await examine(remote, module, args, Terms())).result.get("diff")
     match reported[:1] if is_list(reported) else [reported]:
-        case [{"before": str(found), "after": str(wanted)}]:
-            sides = wanted.splitlines(), found.splitlines()
+        case [{"before": str(found), "after": str(declared)}]:
+            sides = declared.splitlines(), found.splitlines()
             common = set(sides[0]).intersection(sides[1])
             before, after = ("".join(f"{line}\n" for line in lines if line not in common) for lines in sides)
             return {"before": before, "after": after, "before_header": file, "after_header": file}

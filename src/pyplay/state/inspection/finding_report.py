@@ -44,7 +44,7 @@ class FindingReport:
         self._observed = observed
         self._packaged = packaged
 
-    def _word(self, kind: str, name: str) -> str:
+    def _shown_item(self, kind: str, name: str) -> str:
         """Return the `name` of an account or package, unless it is secret."""
         return _HIDDEN if f"{kind}:{name}" in self._hidden else name
 
@@ -67,7 +67,8 @@ class FindingReport:
         def rank(pair: tuple[Finding, dict[str, Any]]) -> tuple[object, ...]:
             finding, data = pair
             is_link = finding.changes[0].state.type == stat.S_IFLNK
-            return finding.kind == "file", not (data["written_by"] or data["beside"]), is_link, finding.name
+            is_near_managed = bool(data["written_by"] or data["beside"])
+            return finding.kind == "file", not is_near_managed, is_link, finding.name
 
         return [data for _, data in sorted(pairs, key=rank)]
 
@@ -89,20 +90,21 @@ class FindingReport:
         }
 
     def _summary(self, finding: Finding, attributes: Sequence[str]) -> str:
-        kind, verb, shown = finding.kind, finding.verb, self.shown(finding.name)
+        kind, verb = finding.kind, finding.verb
+        shown = self.shown(finding.name)
         if kind == "file":
             is_reset = "content" in attributes and finding.changes[0].state.type == stat.S_IFREG
             if is_reset and finding.name in self._packaged:
                 return f"{shown}: {', '.join(attributes)} changed, and now equals the package's default"
             return f"{shown}: {', '.join(attributes)} {verb}" if attributes else f"{shown}: {verb}"
         if kind == "key":
-            user = self._word("user", finding.changes[0].state.version)
+            user = self._shown_item("user", finding.changes[0].state.version)
             return f"key {_VERBS[verb]} for {user} in {self.shown(source_of(finding.name))}"
         name = shown.removeprefix(f"{kind}:")
         if kind == "package":
             return f"{name} {'installed' if verb == 'created' else 'removed'}"
         if kind == "hold":
-            return f"{self._word('package', name)} {'held' if verb == 'created' else 'no longer held'}"
+            return f"{self._shown_item('package', name)} {'held' if verb == 'created' else 'no longer held'}"
         phrases = [] if verb == "changed" else [_VERBS[verb]]
         if others := [attribute for attribute in attributes if attribute != "groups"]:
             phrases.append(f"changed: {', '.join(others)}")
@@ -113,7 +115,8 @@ class FindingReport:
     def _memberships(self, user: Finding) -> Iterable[str]:
         memberships = [change for change in user.changes if change.name.startswith("member:")]
         for verb, words in ("created", "added to"), ("deleted", "removed from"):
-            if groups := [self._word("group", Attribute.of(each).group) for each in memberships if each.verb == verb]:
+            groups = [self._shown_item("group", Attribute.of(each).group) for each in memberships if each.verb == verb]
+            if groups:
                 yield f"{words} {'group' if len(groups) == 1 else 'groups'} {join_names(groups)}"
 
     def upgrade(self, upgrade: Upgrade) -> dict[str, Any]:

@@ -1,6 +1,6 @@
 """Group the changes of a machine into findings: one for each file, account, key, package or hold.
 
-What a task declares is no finding, and what follows from a resource's drift belongs to that resource.
+A change that a task declares is not a finding. A change that follows from a resource's drift is listed with that drift.
 """
 
 from __future__ import annotations
@@ -77,7 +77,7 @@ class Attribute(NamedTuple):
         return self.name != "expires" and (self.name in watched or MEMBERSHIP + self.group in watched)
 
     def has_drifted(self, names: Collection[str]) -> bool:
-        """Whether it changes along with one of the attributes `names` of a resource."""
+        """Whether it is affected when the attributes `names` of its user drift."""
         if self.name == "expires":
             return any("expire" in name for name in names)
         return self.name in names or (self.name == "password" and "password_lock" in names)
@@ -117,7 +117,10 @@ def take_side_effects(changes: Iterable[Change], drifted: Sequence[Compared]) ->
         cause = causes[change.name]
         if cause is None and _is_implied(change):
             cause = key_files.get(change.name)
-        (cause.side_effects if cause else others).append(change)
+        if cause:
+            cause.side_effects.append(change)
+        else:
+            others.append(change)
     return others
 
 
@@ -127,6 +130,7 @@ def _is_implied(change: Change) -> bool:
 
 
 def _drift_behind(change: Change, drifted: dict[str, Compared]) -> Compared | None:
+    """Return the resource among the `drifted` ones, by name, whose drift includes `change`."""
     names = _names_of(change)
     cause = next((drifted[name] for name in names if name in drifted), None)
     if change.name.startswith("package:"):
@@ -145,7 +149,7 @@ def _drift_behind(change: Change, drifted: dict[str, Compared]) -> Compared | No
 
 
 def _container_of(change: Change, drifted: dict[str, Compared]) -> Compared | None:
-    """Return the directory or user with which `change` has gone or appeared."""
+    """Return the drifted directory or user whose creation or deletion includes `change`."""
     kind, _, name = change.subject.partition(":")
     if kind in ("group", "key"):
         containers = [f"user:{name if kind == 'group' else change.state.version}"]
@@ -200,6 +204,7 @@ def without_declared(changes: Iterable[Change], entries: Iterable[LedgerEntry]) 
 
 
 def _has_declared_existence(change: Change, entry: LedgerEntry | None) -> bool:
+    """Whether `change` creates or deletes the item as the task of `entry` declares."""
     if entry is None:
         return False
     attributes = entry.attributes
@@ -208,7 +213,7 @@ def _has_declared_existence(change: Change, entry: LedgerEntry | None) -> bool:
 
 
 def _is_declared_item(change: Change, entry: LedgerEntry | None, accounts: dict[str, str]) -> bool:
-    """`accounts` has the verbs of those that were created or deleted as their tasks declare."""
+    """Whether a task declares `change`. `accounts` has the verb of each account created or deleted as declared."""
     kind, _, name = change.subject.partition(":")
     if kind == "package":
         return False  # see `causes`
@@ -241,7 +246,7 @@ def grouped(changes: Iterable[Change]) -> list[Finding]:
 
 
 def _main_finding(finding: Finding, findings: dict[str, Finding], contents: dict[str, Finding]) -> Finding | None:
-    """Return the finding with which `finding` goes without saying, if there is one."""
+    """Return the finding of which `finding` is an obvious consequence, if there is one."""
     change = finding.changes[0]
     if finding.kind == "file":
         return contents.get(finding.name) if _is_implied(change) else None

@@ -1,4 +1,4 @@
-"""What has been read on one machine."""
+"""The result of reading one machine, which a worker sends to the controller."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ class MachineState:
         observed: The attributes of each resource that could be read, or None if it does not exist.
         trees: The files of each tree that was read, such as an unpacked archive.
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
-            that change by themselves, such as `state: latest`, are left out.
+            that change by themselves, such as `state: latest`, are omitted.
         unprobed: For each resource that could not be read, the reason.
-        differences: For recursive calls and entries without a reading: how their files differ from what is wanted.
+        differences: For recursive calls and entries without a reading: how their files differ from the declaration.
         versions: The version of each ledger entry when it was read.
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
         commands: For each path in `creates` or `removes`, whether it makes its command unnecessary.
@@ -59,6 +59,7 @@ class MachineState:
 
     def forget_details(self) -> None:
         """Drop the large attributes."""
-        self.scan, self.evidence = None, Evidence()
+        self.scan = None
+        self.evidence = Evidence()
         for results in (self.observed, self.versions, self.differences, self.trees):
             results.clear()

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 
 class NotProbed(NamedTuple):
-    """Why a resource is not compared in full. One that is `missed` could have been, so the check is incomplete."""
+    """Why a resource is not compared in full. `missed` is true if it normally can be, so the check is incomplete."""
 
     reason: str
     missed: bool = True
@@ -110,7 +110,7 @@ class Prober:
             is_removed = any(entry.attributes is None for entry in self._ledger.find(paths).values())
             # The ledger has the call's `src` or `dest` as absent, or the host lacks the `src`.
             if is_removed or finding.result.get(LACKS) == ["path", args.get("src")]:
-                return ONLY_A_PLAN  # an earlier task may bring what the call needs
+                return ONLY_A_PLAN  # an earlier task may provide what the call needs
             return NotProbed(f"{claim.module} failed in check mode; `pyplay plan` may show why")
         if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
             return ONLY_A_PLAN  # such as the `archive` of git
@@ -130,6 +130,7 @@ def _differences_in(reported: object) -> Iterator[Difference]:
 
 
 _OF_FILES = "owner group mode unsafe_writes"
+# By module: the options whose effect a reading shows, besides those in the module's trait `observed`.
 _ALSO_READ = {
     "assemble": f"{_OF_FILES} src dest remote_src delimiter regexp ignore_hidden backup validate decrypt",
     "authorized_key": "user key state path manage_dir key_options comment validate_certs follow",
@@ -160,7 +161,7 @@ def is_read_in_full(module: str, args: ModuleOptions) -> bool:
     """Whether a reading shows all that a call of `module` with `args` manages. Drift repeats every other call.
 
     A module's trait `observed` has the options whose effect shows in the attributes of its resources. A reading covers
-    more: it has the files of a tree, and it does not ask whether a source has changed.
+    more: it has the files of a tree, and it ignores whether a source has changed.
     """
     traits = traits_of(module)
     covered = f"{traits.observed} {_ALSO_READ.get(traits.name, '')}"
@@ -189,7 +190,7 @@ def may_change_without_drift(claim: Claim, args: ModuleOptions) -> bool:
 
 
 def needs_repair(resource: Resource) -> bool:
-    """Whether `resource` would change, and has no wanted value that changes by itself, as `state: latest` has."""
+    """Whether `resource` would change, and not because of a value that changes by itself, such as `state: latest`."""
     return resource.changes and not resource.moving
 
 

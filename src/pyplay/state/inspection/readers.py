@@ -1,4 +1,4 @@
-"""Make the `StateReader`s for each baseline. Those of many machines get their rows of the ledger in few round trips."""
+"""Build the `StateReader`s for an apply, a recovery and a drift check, and fetch their ledger rows in batches."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def intent_reader(ledger: Ledger, machine: str, scopes: Iterable[str]) -> StateR
 
 
 class DriftReaders:
-    """Has readers read the entries of `stack`, or of all stacks, that are on `hosts` or claimed by them.
+    """Runs readers on the entries of `stack`, or of all stacks, that are on `hosts` or claimed by them.
 
     The workers fetch those entries, because the controller would have to hold those of the whole fleet. The readers
     that start at the same moment in a worker do so together.

@@ -43,7 +43,7 @@ _REVERSED = "a later command in the playbook modified this resource, but the res
 
 
 class Replayer:
-    """Corrects `answer`, which has the attributes of the `entries`, by what their tasks would repair."""
+    """Corrects `answer`, which has the attributes of the `entries`, according to what their tasks would repair."""
 
     def __init__(
         self, ledger: Ledger, entries: Mapping[Key, LedgerEntry], prober: Prober, answer: MachineState
@@ -57,7 +57,7 @@ class Replayer:
         """Check `entry`, whose last task has the claim `deciding`."""
         answer = self._answer
         key = entry.key
-        # If one task removes lines that another adds again, their presence is no drift.
+        # If one task removes lines that another adds again, their presence is not drift.
         if is_put_back(entry, answer.observed.get(key), self._entries, self._ledger.arguments):
             answer.observed[key] = None
             return
@@ -66,7 +66,7 @@ class Replayer:
             answer.observed[key] = entry.attributes
             answer.unmet[key] = MODIFIED.reason
         await self._repeat_calls(entry, deciding)
-        if entry.attributes is None and deciding.present:  # it went with its directory
+        if entry.attributes is None and deciding.present:  # it was deleted with its directory
             answer.unmet.pop(key, None)
         if entry.override or key in answer.unmet or kind_of(key.kind).is_tree:
             await self._compare_override(entry, deciding)
@@ -74,7 +74,7 @@ class Replayer:
             await self._compare_commit(entry, deciding)
 
     async def _compare_commit(self, entry: LedgerEntry, deciding: Claim) -> None:
-        """Add to `answer` if a checkout has another commit. Its repeated call may fail over that."""
+        """Note in `answer` if a checkout is at another commit, which may be why its repeated call has failed."""
         key = entry.key
         recorded = entry.attributes or {}
         request = tree_request(key, deciding, self._ledger.arguments(deciding.arguments) or {}, {}, below=False)
@@ -85,9 +85,9 @@ class Replayer:
             del self._answer.unprobed[key]
 
     async def ignore_unmanaged(self, entry: LedgerEntry, deciding: Claim) -> None:
-        """Drop from `answer` a difference from the reading of `entry`, if it is in nothing that the task sets.
+        """Drop from `answer` a difference from the reading of `entry`, if it concerns nothing that the task sets.
 
-        A line is read as all the lines that match its pattern, and a module may report more than it was asked for.
+        A line is read as all the lines that match its pattern, and a module may report more than its task declares.
         """
         key = entry.key
         answer = self._answer
@@ -101,7 +101,7 @@ class Replayer:
             answer.observed[key] = entry.attributes
 
     async def _would_leave_alone(self, entry: LedgerEntry, deciding: Claim, drifted: Sequence[str]) -> bool:
-        """Whether the task of `deciding` would leave the `drifted` attributes alone, so that they are no drift."""
+        """Whether the task of `deciding` would leave the `drifted` attributes alone, so that they are not drift."""
         is_only_call = sum(not claim.implied for claim in entry.claims) == 1
         if not self._can_overrule(deciding, entry.key, drifted, is_only_call=is_only_call):
             return False
@@ -109,7 +109,7 @@ class Replayer:
         return not isinstance(probe, NotProbed) and entry.key.id in probe and not probe[entry.key.id].changes
 
     async def _compare_override(self, entry: LedgerEntry, deciding: Claim) -> None:
-        """Add to `answer` how `entry` differs from its host. If its apply has left it just so, that is no drift."""
+        """Add to `answer` how `entry` differs from its host. Differences that the apply left are not drift."""
         key = entry.key
         prober = self._prober
         answer = self._answer
@@ -130,7 +130,7 @@ class Replayer:
         answer.differences[key] = differences
         override = Override(entry.override, self._ledger.codec)
         is_as_left = all(map(override.has, differences)) and override.is_intact(differences)
-        # `override` has the differences that are no drift. Either the host has just those, or they have changed.
+        # `override` has the differences that are not drift. Either the host has just those, or they have changed.
         if is_as_left and differences:
             answer.observed[key] = entry.attributes
             answer.unmet.pop(key, None)
@@ -171,7 +171,7 @@ class Replayer:
                     answer.unmet[key] = repair
 
     def _can_overrule(self, claim: Claim, key: Key, drifted: Sequence[str], *, is_only_call: bool) -> bool:
-        """Whether the `drifted` attributes are no drift if the call of `claim` would leave them alone.
+        """Whether a repeated call of `claim` can prove that the `drifted` attributes are not drift.
 
         Attributes may show more than a task manages, such as all lines that match, or the fstab line of a mount that
         only has to be unmounted.
@@ -187,7 +187,7 @@ class Replayer:
 
 
 def _own_difference(key: Key, name: str, found: Attributes | None) -> Difference:
-    """Return the difference for the attribute `name` of a resource that was `found` so."""
+    """Return the difference for the attribute `name` of a resource whose attributes are `found`."""
     if key.kind == "path":
         return Difference.of(key.identity, ATTRIBUTES if name in ("owner", "group", "mode") else CONTENT, found)
     value = found[name] if found and name != EXISTS else found

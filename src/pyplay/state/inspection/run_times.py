@@ -1,4 +1,4 @@
-"""Ask the history which run was at work on a host at some time."""
+"""Look up in the history which runs were active on a host at a given time."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class Visit(NamedTuple):
 
 
 class RunTimes(ExitStack):
-    """Opens the history at the first question, and closes it with the `with` block. One that fails has no runs."""
+    """Opens the history on first use, and closes it after the `with` block. An unreadable history has no runs."""
 
     def __init__(self, settings: Settings) -> None:
         super().__init__()
@@ -62,9 +62,12 @@ class RunTimes(ExitStack):
 
     def visits(self, moment: float, hosts: Collection[str] | None) -> Iterator[Visit]:
         """Yield the visits to `hosts`, or to any host, by the runs that were running at `moment`."""
-        for row in self._database.execute(_RUNS, (moment,)).fetchall() if self._database else ():
+        if not self._database:
+            return
+        for row in self._database.execute(_RUNS, (moment,)).fetchall():
             visits = self._visits_of(tuple(row))
-            yield from (visits[host] for host in (visits if hosts is None else hosts) if host in visits)
+            selected = visits if hosts is None else hosts
+            yield from (visits[host] for host in selected if host in visits)
 
     def with_end(self, run: OpenRun, hosts: Collection[str] | None) -> OpenRun:
         """Return `run` with an end, if it has none and the history has its last result on `hosts`."""

@@ -1,4 +1,4 @@
-"""Have a machine report the state of its watched directories, and its items. See `ledger.baselines`.
+"""Scan a machine's watched directories and its items: accounts, keys and packages. See `ledger.baselines`.
 
 The host's side is in `remote.file_watch` and `remote.module_utils.baseline_items`.
 """
@@ -44,7 +44,7 @@ _TOO_LARGE = "{} is not watched, because the watched directories have more than 
 
 
 def becomes_root(route: JsonObject) -> bool:
-    """Whether `route` asks for root. Otherwise only the inventory can make it lead there."""
+    """Whether `route` names root as its user. Otherwise it leads to root only if the inventory says so."""
     user = route.get("ansible_become_user", "root") if route.get("ansible_become") else route.get("ansible_user")
     return user == "root"
 
@@ -87,7 +87,7 @@ def decoding() -> Generator[None]:
 
 
 class Contents(NamedTuple):
-    """What a `Scan` says.
+    """The decoded reports of a `Scan`.
 
     Attributes:
         missing: The values of the setting `watched_directories` that do not exist.
@@ -124,7 +124,8 @@ class Contents(NamedTuple):
 class Scan(NamedTuple):
     """The reports that the machine with this `identity` has made on `route`. Equal states have equal `reports`.
 
-    `began` is the machine's time, and `skew` says how far its clock is ahead.
+    `reports` has the compressed reports on files and on items. `began` is in the machine's time, and `skew` is the
+    number of seconds by which its clock is ahead.
     """
 
     route: JsonObject
@@ -140,8 +141,9 @@ class Scan(NamedTuple):
             return digest and codec.short_digest(digest.encode())
 
         with decoding():
-            of_files: Any = json.loads(zlib.decompressobj().decompress(self.reports[0], _MAX_REPORT))
-            of_items: Any = json.loads(zlib.decompress(self.reports[1]))
+            file_report, item_report = self.reports
+            of_files: Any = json.loads(zlib.decompressobj().decompress(file_report, _MAX_REPORT))
+            of_items: Any = json.loads(zlib.decompress(item_report))
             files: dict[str, FileState] = {}
             times = {name: float(moment) for name, moment in of_items["times"].items()}
             for path, (mode, owner, group, digest, version, changed, jobs) in of_files["files"].items():
@@ -196,14 +198,14 @@ class Scanner:
     async def scan(self, remote: Remote) -> Scan:
         """Return the scan of the machine of `remote`. Raises as `Remote.module` does."""
         args = {"directories": self.directories, "key_files": self.key_files}
-        asked = time.time()
+        sent_at = time.time()
         items = await call_internal(remote, "baseline_items", args | {"system": watches_system(self.directories)})
         with decoding():
             clock = float(items["clock"])
             of_items = zlib.compress(items["report"].encode(), 1)  # the controller holds those of all machines
         if not math.isfinite(clock):
             raise RunnerError(_INVALID)
-        skew = clock - min(max(asked, clock), time.time())  # none, if the host's time lies within the call
+        skew = clock - min(max(sent_at, clock), time.time())  # 0 if the host's time lies within the call
         watch = FileWatch({"directories": self.directories, "manifest": self.ignored})
         finding = await examine(cast("TaskRemote", remote).with_watch(watch), *observing_call(()), Terms(identify=True))
         if not watch.reports:

@@ -80,8 +80,8 @@ class Baseline(Enum):
 class Request(NamedTuple):
     """An entry to read. `claim` says how to reach it, and as which user.
 
-    For a tree, it asks for the files in `listings`, or for all that is `below` it. With `content`, it asks for the
-    digest of a file even if no task manages that.
+    For a tree, the files in `listings` are read, and with `below` all files under it. With `content`, the digest of a
+    file is read even if no task manages that.
     """
 
     entry: LedgerEntry
@@ -117,18 +117,19 @@ class StateReader:
 
     async def __call__(self, connect: DirectAccess) -> MachineState:
         """Return the state of the machine."""
-        visit = _Visit(self, connect)
-        await visit.read_entries()
+        collector = _StateCollector(self, connect)
+        await collector.read_entries()
         for command_path in self.command_paths:
-            visit.answer.commands[command_path] = await visit.is_done(command_path)
+            collector.answer.commands[command_path] = await collector.is_done(command_path)
         if self.scanner is not None:
-            await visit.scan(self.scanner)
-        if self.max_diff_size is not None and not visit.answer.is_replaced:  # no diffs from what may be another machine
-            await visit.add_diffs(limit=self.max_diff_size or MAX_BYTES)
-        return visit.answer
+            await collector.scan(self.scanner)
+        # No diff is fetched from what may be another machine.
+        if self.max_diff_size is not None and not collector.answer.is_replaced:
+            await collector.add_diffs(limit=self.max_diff_size or MAX_BYTES)
+        return collector.answer
 
 
-class _Visit:
+class _StateCollector:
     """Fills the `answer` of `reader`, through `connect`."""
 
     def __init__(self, reader: StateReader, connect: DirectAccess) -> None:
@@ -142,7 +143,7 @@ class _Visit:
 
     @cached_property
     def _known(self) -> MachineRecord:
-        """The ledger's record of the machine. Its name may lead to another by now, which must not be sent any data."""
+        """The ledger's record of the machine. If its name now leads to another machine, that must get no data."""
         return MACHINE.read(self._ledger, self._machine)
 
     async def read_entries(self) -> None:
@@ -180,18 +181,18 @@ class _Visit:
         for key, request in requests.items():
             if not may_use(self._known, identity, key, request.claim):
                 answer.unprobed[key] = _OTHER_MACHINE
-        asked = [request for key, request in requests.items() if key not in answer.unprobed]
+        usable = [request for key, request in requests.items() if key not in answer.unprobed]
 
         # One call reads the machine's own resources by name.
-        if own := [request for request in asked if request.entry.key.scope == self._machine]:
+        if own := [request for request in usable if request.entry.key.scope == self._machine]:
             await self._read_by_name(self._connect(route, check_mode=True), own)
         # The rest, such as those in a cloud, need their own modules.
         prober = Prober(self._ledger, self._connect)
-        for entry, claim, *_ in asked:
+        for entry, claim, *_ in usable:
             if self._reader.probes and entry.key not in answer.observed and entry.key not in answer.unprobed:
                 await self._probe(entry.key, claim, prober)
         if self._baseline is not Baseline.INTENTS:
-            for entry, claim, *_ in asked:
+            for entry, claim, *_ in usable:
                 await self._repeat_calls(entry, claim, prober)
 
     async def _read_by_name(self, remote: Remote, requests: Sequence[Request]) -> None:
@@ -210,7 +211,7 @@ class _Visit:
                 answer.observed[key] = tree.attributes
 
     def _name_on_host(self, request: Request) -> ResourceId:
-        """Return the name by which the host is asked for a resource.
+        """Return the name under which a resource is read on the host.
 
         rpm answers for the intents of dnf, since a repeated call omits the dependencies that are installed by now.
         """
@@ -277,7 +278,7 @@ class _Visit:
             await replayer.ignore_unmanaged(entry, claim)
 
     async def _probe_unread_options(self, entry: LedgerEntry, deciding: Claim, prober: Prober) -> None:
-        """Repeat the calls of `entry` that manage something which has no name to read it by, as `exclusive` does."""
+        """Repeat the calls of `entry` that manage something which cannot be read by name, as `exclusive` does."""
         key = entry.key
         answer = self.answer
         if not self._reader.probes or key not in answer.observed or key in answer.unmet:
@@ -317,7 +318,8 @@ class _Visit:
 
     async def scan(self, scanner: Scanner) -> None:
         """Add the scan of the watched directories. For drift, also add how they differ from their baseline."""
-        answer, is_for_drift = self.answer, self._baseline is Baseline.READINGS
+        answer = self.answer
+        is_for_drift = self._baseline is Baseline.READINGS
         routes = [request.claim.route for request in self._reader.requests]
         routes += (json.loads(path.route) for path in self._reader.command_paths)
         scanner = replace(scanner, route=scanner.route or scanning_route(routes) or login_route({}))
@@ -351,12 +353,13 @@ class _Visit:
 
     def _has_edited_text(self, key: Key) -> bool:
         """Whether `key` is an edited file, or a cron job, sudo rule or authorized key that has drifted."""
-        if key.scope != self._machine or not (
-            key.kind == "path" or (kind_of(key.kind).is_part and controls_access(key.id))
-        ):
+        is_access_rule = kind_of(key.kind).is_part and controls_access(key.id)
+        if key.scope != self._machine or not (key.kind == "path" or is_access_rule):
             return False
         changed = changed_since_apply(self._entries[key], self.answer.observed[key])
-        return "content" in changed if key.kind == "path" else bool(changed) or key in self.answer.unmet
+        if key.kind == "path":
+            return "content" in changed
+        return bool(changed) or key in self.answer.unmet
 
     async def add_diffs(self, *, limit: int) -> None:
         """Add how the files have been edited. One that has more than `limit` bytes is not fetched."""

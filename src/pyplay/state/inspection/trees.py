@@ -1,4 +1,4 @@
-"""Ask a host for the files of a tree, such as an unpacked archive or a checkout, and validate its answer.
+"""Request the files of a tree, such as an unpacked archive or a checkout, from a host, and validate its answer.
 
 `resources.members` is the host's side.
 """
@@ -32,7 +32,7 @@ class TreeState(NamedTuple):
         attributes: Those of the tree itself, such as a checkout's commit. None if it is gone.
         states: The state of each file, or None if it is missing.
         listed: The paths in each of the requested listings.
-        below: All paths below the tree's directory, if they were asked for.
+        below: All paths below the tree's directory, if they were requested.
         later: For each listed file that has changed since its listing was made, what has changed.
     """
 

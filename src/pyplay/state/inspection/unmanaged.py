@@ -96,9 +96,11 @@ async def find_changes(
     remote: Remote, baseline: Manifest | None, now: Contents, ignored: Iterable[str], drifted_files: Sequence[str]
 ) -> Evidence:
     """Return how `now` differs from `baseline`, without the `ignored` patterns. Raises as `Remote.module` does."""
-    is_ignored, files = matcher(ignored), now.manifest.files
+    is_ignored = matcher(ignored)
+    files = now.manifest.files
     changes: list[Change] = []
-    for name, fields in sorted(baseline.differences(now.manifest)) if baseline else ():
+    differences = sorted(baseline.differences(now.manifest)) if baseline else []
+    for name, fields in differences:
         change = Change(name, fields, baseline and baseline.files.get(name), files.get(name), now.time_of(name))
         if not (is_ignored(change.subject) or is_ignored(source_of(name))):
             changes.append(change)

@@ -40,7 +40,7 @@ _IGNORED = (
 
 
 def watches_system(directories: Iterable[str]) -> bool:
-    """Whether accounts, their keys and packages are watched along with `directories`. They go with /etc."""
+    """Whether accounts, their keys and packages are watched along with `directories`. They are if /etc is."""
     return any(posixpath.normpath(path).strip("/") in ("", "etc") for path in directories)
 
 
@@ -75,7 +75,7 @@ def watched_roots(settings: Settings, manifest: Manifest) -> list[str]:
 
 
 def unwatchable_paths(settings: Settings, manifest: Manifest, missing: Sequence[str]) -> Iterator[str]:
-    """Yield a phrase for each path that the user wants watched, but that `manifest` cannot show."""
+    """Yield a phrase for each path in the setting `watched_directories` that `manifest` cannot show."""
     for path in settings.watched_directories:
         if path in WATCHED_BY_DEFAULT:
             continue
