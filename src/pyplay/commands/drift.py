@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.state.removal.execute.remover import Remover
+    from pyplay.state.removal.api import Remover
 
 
 def masked_drift(project: Project, *, accepted: Sequence[str] | None, diffs: bool) -> dict[str, Any]:

@@ -19,7 +19,7 @@ from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.overview import DroppedAction, MovedAction
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.recording.controller.applied_actions import is_action
-from pyplay.state.removal.prune_plan import restricting_option
+from pyplay.state.removal.api import restricting_option
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from pyplay.state.predict.controller.plan_builder import PlanBuilder
     from pyplay.state.predict.controller.standing_steps import StandingSteps
     from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.state.removal.orphans.trace import Trace
+    from pyplay.state.removal.api import Trace
     from pyplay.tasks.contract.messages import Round, TaskResult
 
 
