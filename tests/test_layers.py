@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import graphlib
+from fnmatch import fnmatch
 from functools import cache
 from importlib.util import resolve_name
 from pathlib import Path
@@ -130,6 +131,72 @@ def test_imports_between_sub_packages_point_down(package: str) -> None:
         above = tuple(f"{package}.{other}." for other in order[:position])
         for path in (SOURCE / package.replace(".", "/") / room).rglob("*.py"):
             assert not [target for target in imports_of(path) if target.startswith(above)], module_name(path)
+
+
+ENTRY_POINTS = {
+    "apply": """
+        controller.progress controller.run_apply controller.stale_plan controller.summary worker.task_checks
+    """,
+    "predict": "controller.create_plan worker.probes",
+    "removal": "api execute.removal_calls replacements.contents",
+    "lifecycle": "item_rules modes replace_triggered_by triggers",
+    "recording": """
+        controller.applied_actions controller.command_files controller.done_commands controller.first_reading
+        controller.first_scans controller.hosts controller.last_changes controller.last_declared
+        controller.ledger_recorder controller.net_changes controller.opening controller.pending_work
+        controller.plan_drift controller.read_records controller.rebuilt_hosts controller.recorded_runs
+        controller.recovery controller.refresh controller.releases controller.reversals controller.revisions
+        controller.rollout_recorder controller.run_scans controller.sources controller.step_signatures
+        controller.undone_runs controller.unread_trees controller.used_secrets controller.vanished edit.editing
+        edit.importing edit.purge edit.rekey git worker.attachments worker.claim_metadata worker.claiming
+        worker.holding worker.item_recorder worker.known_claims worker.ledger_view worker.protected_calls
+        worker.protection worker.round_reads worker.rule_records worker.seen_machines worker.task_reads
+        worker.task_recorder worker.trigger_history
+    """,
+    "inspection": """
+        baseline_update by_name comparing differences drift_check file_texts machine_state observed readers scanning
+        state_reader trees
+    """,
+    "calls": "direct_calls direct_mode examine protocol read_ahead routes secrecy transfers",
+    "lockout": "login_guard",
+    "plan": """
+        model.* file.archive file.overrides file.plan_file render.access_lines render.approval render.arguments
+        render.contradictions render.document render.drift_text render.host_names render.markdown render.pictures
+        render.plan_text render.private_files render.removals_document render.removals_text render.secret_diffs
+        snapshot.capture snapshot.extra_files snapshot.observations snapshot.own_writes snapshot.recorder
+        snapshot.replay snapshot.replay_keys snapshot.revision snapshot.supplied
+    """,
+}
+"""For each package of `state`, the modules that code outside it may import. Only workers bypass `removal.api`."""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("package", ROOMS["state"])
+def test_a_package_of_state_is_imported_only_through_its_entry_points(package):
+    prefix = f"state.{package}."
+    outside = [path for path in FILES if not f"{module_name(path)}.".startswith(prefix)]
+    imported = {target for path in outside for target in imports_of(path) if target.startswith(prefix)}
+    modules = {name.removeprefix(prefix) for name in imported if not (SOURCE / name.replace(".", "/")).is_dir()}
+    patterns = ENTRY_POINTS[package].split()
+    assert {name for name in modules if not any(fnmatch(name, pattern) for pattern in patterns)} == set()
+    assert [pattern for pattern in patterns if not any(fnmatch(name, pattern) for name in modules)] == []
+
+
+def test_the_workers_of_state_import_no_code_of_the_controller():
+    for path in (SOURCE / "state").glob("*/worker/*.py"):
+        assert not [target for target in imports_of(path) if ".controller." in target], module_name(path)
+
+
+@pytest.mark.long
+def test_only_the_ledger_touches_the_stored_form_of_a_document():
+    for path in FILES:
+        name = module_name(path)
+        uses_ledger = name.startswith("state.") or any(target.startswith("ledger.") for target in imports_of(path))
+        if uses_ledger and not name.startswith("ledger."):
+            nodes = list(ast.walk(ast.parse(path.read_text())))
+            attributes = {node.attr for node in nodes if isinstance(node, ast.Attribute)}
+            keywords = {node.arg for node in nodes if isinstance(node, ast.keyword)}
+            assert "body" not in attributes | keywords, f"{name} must use a kind from `ledger.kinds`"
 
 
 @pytest.mark.parametrize("part", ["scheduler.graph", "tasks.contract", "tasks.actions"])
