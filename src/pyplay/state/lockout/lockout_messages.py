@@ -52,7 +52,11 @@ class LockoutMessages:
         return shorten(one_line(self._project.secrets.mask(text)), _MAX_REASON_LENGTH)
 
     def advice(self, *, can_undo: bool, change_without_undo: str | None, suggests_undo: bool) -> str:
-        """Return what to do about a lockout. With `suggests_undo`, it may recommend `--on-lockout undo`."""
+        """Return what to do about a lockout, or "" if there is nothing to advise.
+
+        `change_without_undo` names a change that an undo could not revert. With `suggests_undo`, the advice may
+        recommend `--on-lockout undo` for the next run.
+        """
         if self._operation == "undo":
             return f"an undo cannot be rolled back; {_OTHER_WAY}"
         if not can_undo:
@@ -84,7 +88,10 @@ class LockoutMessages:
         self._console.warn(Diagnostic(code, message, notes=notes, help=hint, severity=Severity.WARNING))
 
     def _grouped(self, failures: Mapping[str, FailedLogin]) -> Iterator[tuple[str, FailedLogin, tuple[str, ...]]]:
-        """Yield the names of the machines that failed in the same way, that failure, and notes about the first."""
+        """Group the machines that failed in the same way. Yield each group's names, its failure, and notes.
+
+        The hosts' logs are ignored for the grouping, and the notes quote only the log of the group's first machine.
+        """
         groups: defaultdict[FailedLogin, list[str]] = defaultdict(list)
         for machine, failure in sorted(failures.items()):
             without_log = failure._replace(outcome=failure.outcome._replace(log=()))

@@ -56,6 +56,9 @@ class _Change(NamedTuple):
 class LoginGuard(ExitStack):
     """Guards the logins during one `operation`, such as "destroy". It closes the workers when its `with` block ends.
 
+    The guard has three jobs: it tracks what happens to each machine, it decides what to do about a refused login, and
+    it keeps the workers, with their open connections, until the logins have been tested.
+
     Attributes:
         choice: What to do about a refused login: `ASK`, `UNDO` or `WARN`. With `IGNORE`, no login is tried.
         can_undo: Whether the ledger has what is needed to undo the operation.
@@ -78,21 +81,24 @@ class LoginGuard(ExitStack):
         if choice == ASK and not console.terminal.interactive:
             choice = WARN
         self.choice = choice
-        # Whether a lockout counts as an accident: the guard can only warn, but the user has not asked it to.
-        self._is_unintended = choice == WARN and chosen != WARN
+        # The default is to ask. With `--auto-approve` or without a terminal, the guard falls back to warning. Nobody
+        # has then accepted a lockout, so it still stops a rollout, and it fails an operation whose removals caused it.
+        self._warns_by_default = choice == WARN and chosen != WARN
         # A destroy is meant to remove everything, which may include the login.
-        self._stops_rollouts = self._is_unintended and operation != "destroy"
+        self._stops_rollouts = self._warns_by_default and operation != "destroy"
+        # What an undo could do, and how far it has got.
         self.can_undo = operation != "undo"
         self.plan: Plan | None = None
         self.locked_out: dict[str, _Change] = {}
         self.undoing: Mapping[str, _Change] = {}
         self.has_stopped = False
+        # What has happened to the machines. `ChangeObserver` and the removals report it.
         self.failed: set[str] = set()
         self.lost: set[str] = set()
         self.with_removals: set[str] = set()
         self.restarts: dict[tuple[str, str], str] = {}
 
-        # The runs whose workers are still there.
+        # The runs whose workers, and so whose connections, are still open.
         self._runs: list[WorkerSession] = []
 
         # Filled while tasks and removals change the machines.
@@ -103,7 +109,7 @@ class LoginGuard(ExitStack):
 
         # Filled by the checks.
         self._is_due_to_rollout: dict[str, bool] = {}  # by machine that refuses, whether a rolling play is the cause
-        self._refusing: set[str] = set()  # the machines whose last check has failed
+        self._known_to_refuse: set[str] = set()  # the machines whose last reported login was refused
         self._untested: dict[str, str] = {}  # by machine, why no new login could be tried
 
     def run_playbooks(
@@ -121,9 +127,10 @@ class LoginGuard(ExitStack):
     ) -> int:
         """Like the function `run_playbooks`, but check the login of a changed machine before its host leaves the run.
 
-        The others are left to `check`. During the undo of a lockout, plays run in the workers that are still connected.
-        With `keeps_workers`, the workers stay until `check` even if no login is to be checked. With
-        `has_own_batches`, the plays' batches are those of the operation, and not just the handlers of a removal.
+        The caller must call `check` afterwards, for the machines whose hosts stayed until the end. During the undo of a
+        lockout, plays run in the workers that are still connected. With `keeps_workers`, the workers stay until `check`
+        even under `--on-lockout ignore`. With `has_own_batches`, the guard is told of each batch (`begin_batch`). That
+        is not wanted for a run that only holds the handlers of a removal.
         """
         if self.choice == IGNORE and not keeps_workers:
             return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
@@ -144,7 +151,7 @@ class LoginGuard(ExitStack):
         zygote: Zygote | None,
         mode: RunMode | Callable[[], RunMode],
     ) -> WorkerSession:
-        """Start workers that stay until the next `check`. The undo of a lockout gets those that are still connected."""
+        """Start workers that stay until the next `check`. The undo of a lockout reuses those that are connected."""
         from pyplay.run.worker_session import WorkerSession  # noqa: PLC0415  # after the zygote has been forked
 
         run = next((run for run in self._runs if self.undoing and run.project.loader is project.loader), None)
@@ -167,21 +174,25 @@ class LoginGuard(ExitStack):
 
     @property
     def opens_connections(self) -> bool:
-        """Whether the guard may log in on its own account."""
+        """Whether the guard tests new logins, which opens connections besides those of the tasks."""
         return self.choice != IGNORE and not self.undoing
 
     def may_read(self, machine: str) -> bool:
         """Whether `machine` can be expected to answer further calls."""
-        has_trouble = self.has_stopped or machine in self.lost or machine in self._refusing
+        has_trouble = self.has_stopped or machine in self.lost or machine in self._known_to_refuse
         return not (self.undoing or has_trouble)
 
     def refusing(self, machines: Collection[str]) -> Collection[str]:
-        """Check those of `machines` that have changed, and return those that refuse. Only `check` reports them."""
+        """Try a new login on those of `machines` that have changed, and return those that refuse it.
+
+        This neither warns nor asks. A machine that refuses stays unchecked, so a later `check` tries it again and
+        reports it. A machine that accepts the login counts as checked.
+        """
         from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
 
         by_verdict = self._try_logins({name: change for name, change in self._unchecked.items() if name in machines})
         # A machine that has refused before stays unchecked, so that `check` tells the user that it works again.
-        for machine in by_verdict[Verdict.WORKS].keys() - self._refusing:
+        for machine in by_verdict[Verdict.WORKS].keys() - self._known_to_refuse:
             del self._unchecked[machine]
         return by_verdict[Verdict.REFUSED]
 
@@ -215,7 +226,8 @@ class LoginGuard(ExitStack):
         if earlier is not None and not is_sure:  # messages name the last change that is certain
             name = earlier.last
         if earlier is not None and earlier.run is not run:
-            # The earlier run stays in use: removals have opened more Runners than the handlers after them.
+            # Test the login from the earlier run's workers. For example, removals are followed by a run of their
+            # handlers. The removals have started more Runners, and an undo after a lockout can use only open ones.
             self._unchecked[machine] = earlier._replace(last=name)
         else:
             self._unchecked[machine] = _Change(run, host, name, play)
@@ -243,16 +255,17 @@ class LoginGuard(ExitStack):
     def _may_leave(self, hosts: Collection[str]) -> bool:
         """Check the machines that `hosts` have changed, before those leave the run. Return whether to continue."""
         leaving = set(hosts)
-        self._check([machine for machine, change in self._unchecked.items() if change.host in leaving])
+        self._test_and_react([machine for machine, change in self._unchecked.items() if change.host in leaving])
         return not self.has_stopped
 
     def end_batch(self, staying: WorkerSession) -> bool:
         """Check all machines that a batch of removals has changed, and return whether the next batch may begin.
 
-        Other workers than the `staying` ones were started for that batch only.
+        This also closes all workers except the `staying` ones, since they were started for that batch only. They are
+        kept if the undo of a lockout needs their connections.
         """
         if not self.undoing:  # that undo has one batch
-            self._check(list(self._unchecked))
+            self._test_and_react(list(self._unchecked))
         if not (self.undoing or self.locked_out):
             for run in self._runs:
                 if run is not staying:
@@ -263,14 +276,14 @@ class LoginGuard(ExitStack):
     def check(self, last_use: Callable[[WorkerSession], None] | None = None) -> bool:
         """Check all changed machines, and close the workers unless one is `locked_out`. Return whether to continue.
 
-        In between, `last_use` gets the workers of the latest run.
+        `last_use` is called with the latest run's workers after the logins were tested, and before the workers close.
         """
-        self._check(list(self._unchecked))
+        self._test_and_react(list(self._unchecked))
         self._is_rolling = False
         self._messages.note_untested(self._untested)
         self._untested = {}
-        removal_broke_login = not self.with_removals.isdisjoint(self._refusing | self.lost)
-        if self._is_unintended and removal_broke_login:
+        removal_broke_login = not self.with_removals.isdisjoint(self._known_to_refuse | self.lost)
+        if self._warns_by_default and removal_broke_login:
             self.has_stopped = True
         if last_use is not None and self._runs and self._runs[-1].is_usable:
             last_use(self._runs[-1])
@@ -295,7 +308,11 @@ class LoginGuard(ExitStack):
     def ask_locked_out(
         self, machines: Iterable[str], mode_for: Callable[[str, Sequence[str]], RunMode]
     ) -> Iterator[tuple[Sequence[str], ResultView]]:
-        """Like `_run_in_workers`, for `machines` that are `undoing`. `mode_for` gets a host and its machines."""
+        """Run a round in the workers that are still connected to `machines`, which must be among `undoing`.
+
+        There is one round for each host that has changed them. `mode_for` gets the host and its machines, and says what
+        the round does. Yield the machines of each host, with the result.
+        """
         changes = {machine: self.undoing[machine] for machine in machines}
         return self._run_in_workers(changes, lambda change, names: mode_for(change.host, names))
 
@@ -320,8 +337,11 @@ class LoginGuard(ExitStack):
             for host, result in run.answers(rounds):
                 yield machines[host], result
 
-    def _check(self, machines: Collection[str]) -> None:
-        """Try a new login on `machines`, and act on a refusal as the user has chosen."""
+    def _test_and_react(self, machines: Collection[str]) -> None:
+        """Try a new login on `machines`, report each refusal, and react to it as the user has chosen.
+
+        The machines then count as checked. The reaction may add them to `locked_out`, and may set `has_stopped`.
+        """
         changes = {machine: self._unchecked.pop(machine) for machine in machines}
         while refusing := self._try_and_report(changes):
             changes = {machine: changes[machine] for machine in refusing}
@@ -340,9 +360,10 @@ class LoginGuard(ExitStack):
             return
 
     def _decide(self, refusing: Collection[str], undoable: Collection[str]) -> Answer:
-        """Return what to do about the `refusing` machines. An undo is offered only if it would revert some change."""
+        """Return what to do about the `refusing` machines, asking the user if so configured. May set `has_stopped`."""
         if self.choice != ASK:
             return Answer.UNDO if self.choice == UNDO else Answer.CONTINUE
+        # An undo is offered only if it would revert at least one change.
         answer = self._messages.ask(refusing, offers_undo=not self._with_undo.isdisjoint(undoable))
         if answer is None:
             self.has_stopped = True  # without an answer, no further host is put at risk
@@ -363,9 +384,11 @@ class LoginGuard(ExitStack):
         from pyplay.tasks.login_check import LoginCheckMode, LoginOutcome, Verdict  # noqa: PLC0415  # it loads the workers' code
 
         def mode_for(change: _Change, machines: Sequence[str]) -> RunMode:
-            return LoginCheckMode(
-                machines, change.run.later_task(change.host, change.play), as_at_first=bool(self.undoing)
-            )
+            # After an undo, test the run's original login, and not one that its tasks have switched to since.
+            after_undo = bool(self.undoing)
+            # If the login fails, the check also tries that of the host's last play, which may use another port.
+            later_task = change.run.later_task(change.host, change.play)
+            return LoginCheckMode(machines, later_task, as_at_first=after_undo)
 
         by_verdict: dict[Verdict, dict[str, LoginOutcome]] = {verdict: {} for verdict in Verdict}
         for machines, result in self._run_in_workers(changes, mode_for):
@@ -377,7 +400,9 @@ class LoginGuard(ExitStack):
         for machine in by_verdict[Verdict.WORKS]:
             self._is_due_to_rollout.pop(machine, None)
         if by_verdict[Verdict.REFUSED] and (spare := self._project.caller.spare_workers):
-            spare.close()  # what follows must not depend on a login that cannot be repeated
+            # Do not pass spare workers on to the next run. It must not rely on a connection that cannot be opened
+            # again.
+            spare.close()
         return by_verdict
 
     def _try_and_report(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:
@@ -395,8 +420,8 @@ class LoginGuard(ExitStack):
         if self.choice == UNDO and not self.failed.isdisjoint(gone):
             self.has_stopped = True
         self.lost = self.lost.difference(working).union(gone)
-        restored = sorted(self._refusing.intersection(working))
-        self._refusing = self._refusing.difference(working).union(refusing)
+        restored = sorted(self._known_to_refuse.intersection(working))
+        self._known_to_refuse = self._known_to_refuse.difference(working).union(refusing)
 
         after_undo = bool(self.undoing)
         if restored:
