@@ -120,7 +120,8 @@ class ApplyObserver(Observer):
             return False  # the task can act outside its own calls to the host
         if (host, task.id) in self._unsent:
             return True
-        # If a settled step changes nothing, the host refuses a call that would. But retries are not checked.
+        # If a settled step is planned to change nothing, the host refuses a call that would change something. That
+        # guarantee does not cover retries, or a task that runs without being compared with the plan.
         if not steps or task.until or task.retries or self.unplanned.may_deviate(task, host):
             return False
         return all(
@@ -134,11 +135,15 @@ class ApplyObserver(Observer):
         self._unsent.update((task.host, task.task_id) for task in stopped if task.begun == 0)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return the messages that send `task` to the workers, annotated with what the plan could not predict."""
+        """Return the messages that send `task` to the workers, annotated with what the plan could not predict.
+
+        This also counts a task that may write as unanswered on its hosts, until their results arrive.
+        """
         self.changed_variables.update()
         if not _only_reads(task):
             hosts = (host for work in rounds for host in work.hosts if not self.skips(task, host))
             self._unanswered.update({(host, task.address): task for host in hosts})
+        # If `task` is the placeholder that stops the hosts which differ from the plan, nothing else is sent.
         if comparisons := self._preflight.rounds(task, rounds):
             return comparisons
         rounds = self.unplanned.rounds(task, rounds)
@@ -156,13 +161,13 @@ class ApplyObserver(Observer):
         return next((host for host in hosts if not self.skips(task, host)), hosts[0])
 
     def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
-        """Let the meta task act on a skipped host only if it did in the plan."""
+        """Return the `hosts` on which the meta task acts. On a skipped host, it acts only if it did in the plan."""
         del iterator
         plans = {host: self._approvals.host(host).skipped for host in hosts}
         return [host for host, skipped in plans.items() if skipped is None or task.address in skipped.replayed]
 
     def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
-        """Let a skipped host continue if a keyword reads a variable that it lacks."""
+        """Whether `host` continues although a keyword of `task` cannot be evaluated. A skipped host lacks variables."""
         del iterator, error
         return self.skips(task, host)
 
@@ -184,7 +189,7 @@ class ApplyObserver(Observer):
             self.changed_variables.refresh_began()
 
     def runs_always(self, host: str) -> bool:
-        """Whether `host` has stopped at a contradiction. Its `always` tasks may return it to a load balancer."""
+        """Whether `host` runs its `always` tasks after a contradiction, as they may return it to a load balancer."""
         return host in self.contradicted
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
@@ -200,7 +205,9 @@ class ApplyObserver(Observer):
     def meta_failure(self, variables: TemplarSource, play: Play, task: Task, host: str) -> TaskResult | None:
         """Return a result that stops `host`, if a changed read gives the `when` of the meta task another value.
 
-        For example, `meta: end_host` may depend on a `stat`, which now finds a file that the plan did not.
+        For example, `meta: end_host` may depend on a `stat`, which now finds a file that the plan did not. If the
+        playbook itself has created that file, the host continues, and none of its later tasks is checked any more.
+        Under `--strict`, it stops even then.
         """
         approvals = self._approvals
         if (
@@ -270,6 +277,7 @@ class ApplyObserver(Observer):
         if self.replacing is not None:
             self.replacing.result_received(task, result)
         for step in steps_of(result):
+            # `WATCHES` holds the items of `replace_triggered_by`. The task has run, so it has dealt with them.
             if step.lifecycle.get(WATCHES) and step.verdict is not Verdict.FAILURE:
                 self.reached_with_triggers.update(key_of(result.host, step, resource) for resource in step.managed)
         self._note_unshown_changes(task, result)
@@ -287,7 +295,7 @@ class ApplyObserver(Observer):
         self._stopped.result_received(result, is_contradiction=is_contradiction)
 
     def _is_unplanned_failure(self, task: Task, result: TaskResult) -> bool:
-        """Whether `result` takes its host out of a block, although the plan continued there."""
+        """Whether `result` is a failure that ends its host's block, although the plan did not expect it to fail."""
         if not result.failed or result.ignored or result.halts or result.retried:
             return False
         failures = (step for step in self._approvals.host(result.host).steps if step.verdict is Verdict.FAILURE)
@@ -305,7 +313,9 @@ class ApplyObserver(Observer):
                 self.failed_steps.add((result.host, stable_address(step.address)))
             else:
                 has_run = not step.open_ended  # such a step only says that the task was not checked
-            if has_failed_trigger and not has_run:  # the trigger has run, and so has the task if it made its change
+            # A failed action of an `action_trigger` fails its task, too. That action still counts as run, and so does
+            # the task if it has made its change.
+            if has_failed_trigger and not has_run:
                 has_run = is_failed_trigger(task, step) or any(resource.changes for resource in step.resources)
             if has_run:
                 self._done[result.host][stable_address(step.address)] += 1
@@ -316,6 +326,7 @@ class ApplyObserver(Observer):
         """Whether `step` has changed a resource, or may have run an action that the last apply did not."""
         if any(resource.changes for resource in step.resources):
             return True
+        # A failed task may have done part of its work, unless it is known to be `inert` or the apply halted it.
         has_failed = step.verdict is Verdict.FAILURE and not (step.ending.inert or result.halts)
         has_acted = step.verdict is Verdict.ACTION and result.changed and not result.check_mode
         if not (has_failed or has_acted):
@@ -358,6 +369,7 @@ class ApplyObserver(Observer):
                 name = task.titled(result.name)
             if step.private:
                 name += f", {task_place(step)}"
+            # The plan's text lists an undecided step with `?`, unless the step is expected to change nothing.
             was_listed = any(each.verdict is Verdict.UNDECIDED and not each.is_expected_idle for each in planned)
             note = " (planned as `?`)" if was_listed else ""
             self.unshown[result.host] += (f"{line}  [{name}]{note}" for line in unshown_changes(step, planned))
@@ -389,12 +401,12 @@ class ApplyObserver(Observer):
         return bool(code) or has_failed or self.has_missed_changes(host)
 
     def has_missed_changes(self, host: str, *, of_handlers: bool = True) -> bool:
-        """Whether the plan has a change for `host` that the apply has not made."""
+        """Whether the plan has a change for `host` that the apply has not made. Handlers count if `of_handlers`."""
         missed = (step for step in self.not_applied(host) if of_handlers or not step.keywords.handler)
         return any(step.verdict is Verdict.CHANGE for step in missed)
 
     def cut_off(self, host: str) -> list[Step]:
-        """Return those of the steps `not_applied` whose task was sent to `host`, and not answered."""
+        """Return the steps among `not_applied` whose task was sent to `host`, and whose outcome is unknown."""
         unanswered = {stable_address(address) for task_host, address in self._unanswered if task_host == host}
         if not unanswered:
             return []
@@ -432,6 +444,7 @@ def _only_reads(task: Task) -> bool:
 
 def _may_have_acted(task: Task, result: TaskResult) -> bool:
     """Whether `task` may have changed its host. A failure, or a `changed_when`, may hide a change."""
+    # An `inert` step has certainly changed nothing. `in_doubt` means that the task's outcome is unknown.
     if not result.in_doubt and all(step.ending.inert for step in steps_of(result)):
         return False
     if any(step.verdict is Verdict.ACTION for step in steps_of(result)):

@@ -57,20 +57,22 @@ class ChangedVariables:
         self._before_refresh: dict[str, Any] | None = None
         self._refreshes = 0
         self.awaited_sources: Sequence[str] = ()
+        # `_replay` serves the plan's copies of the controller's files, and notes in `changed` those that differ on
+        # disk. It is None if the plan has no task that writes on the controller, so that no file needs a check.
         view = inputs.view()
         self._replay = view if isinstance(view, Replay) and view.own_writes else None
-        self._loading: dict[str, list[Task]] = {}  # by host, the includes being loaded; none for the inventory
+        self._loading: dict[str, list[Task]] = {}  # by host, the includes being loaded; [] for the inventory
         self._stops: dict[str, list[str]] = {}  # by host, why it stops at its next task
-        self._stopped: set[str] = set()  # their `always` tasks still run, with the plan's files
+        self._stopped: set[str] = set()  # hosts that were stopped once; their `always` tasks still run
 
     def batch_made(self, batch: Batch) -> None:
-        """Note the next `batch`, whose play may have other files."""
+        """Note the next `batch`. If it reads other files of variables, the next `update` checks them."""
         if self._batch is None or batch.play is not self._batch.play or batch.play.vars_files:
             self._must_check_files = self._may_have_written
         self._batch = batch
 
     def task_acted(self, task: Task, result: TaskResult) -> None:
-        """Note that `task` may have changed something."""
+        """Note that `task` may have changed something. If that is on the controller, `update` checks the files."""
         action = traits_of(task.resolved_action)
         if action.writes_here or any((step.scope or result.host) == CONTROLLER for step in steps_of(result)):
             self._must_check_files = self._may_have_written = True
@@ -110,7 +112,7 @@ class ChangedVariables:
             self._stops.update((host, lines) for host in hosts if host not in self._stopped)
 
     def update(self) -> None:
-        """Report what has changed since the last call."""
+        """Check what was reloaded or rewritten since the last call, and exempt tasks or stop hosts accordingly."""
         if self._before_refresh is not None:
             before, self._before_refresh = self._before_refresh, None
             self._check_inventory(before)
@@ -123,7 +125,10 @@ class ChangedVariables:
             self._check_files_of(self._batch, self._replay)
 
     def _check_inventory(self, before: dict[str, Any]) -> None:
-        """Compare the refreshed inventory with the one from `before`."""
+        """Compare the refreshed inventory with the one from `before`, and exempt the tasks that a difference affects.
+
+        After the playbook's last refresh, all hosts stop if one of the `awaited_sources` still cannot be read.
+        """
         now = self._inventory_contents()
         for host in now:
             if host in before and now[host] != before[host]:
@@ -136,22 +141,31 @@ class ChangedVariables:
             self._stop(now, [f"the playbook has not generated the inventory source {each}" for each in unread])
 
     def _check_loaded_files(self, replay: Replay) -> None:
-        """Check the files that the controller has read since `loading_began`."""
+        """Check the files that the controller has read since `loading_began`.
+
+        A file that changed without a known writer stops the hosts. If a task gave it new content, as the upgrade of a
+        role does, the included tasks run unchecked, except under `--strict`.
+        """
         self._stop(self._loading, disputed_lines(replay.changed))
-        if not self._is_strict and replay.has_read_new_content():  # as after the upgrade of a role
+        if not self._is_strict and replay.has_read_new_content():
             for host, includes in self._loading.items():
                 self._unplanned.allow(host, includes)
         self._loading = {}
 
     def _check_files_of(self, batch: Batch, replay: Replay) -> None:
-        """Check the files of variables that `batch` reads, and the files that its tasks will send."""
+        """Check the files of variables that `batch` reads, and the files that its tasks will send.
+
+        If a task has rewritten a file of variables, the tasks that read its old or new variables run unchecked. If a
+        file has changed without a known writer (it is *disputed*), the hosts that use it stop.
+        """
         names: set[str] = set()
         for path, owner in self._variable_files(batch):
             if (planned := replay.planned_content(path)) is not None:  # the apply has rewritten it
                 names.update(self._names_in(path, planned), self._names_in(path, None))
             elif path in replay.changed:
                 self._stop(self._hosts_of(owner) if owner else batch.hosts, disputed_lines([path]))
-        for path, hosts in self._source_files(batch):  # a host that stopped after its drain would stay drained
+        # Check these before their tasks are reached: a host that stopped after its drain would stay drained.
+        for path, hosts in self._source_files(batch):
             if replay.planned_content(path) is None and path in replay.changed:
                 self._stop(hosts, disputed_lines([path]))
         if names:

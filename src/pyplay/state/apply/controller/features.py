@@ -42,6 +42,7 @@ class ChangedTasks(ApplyFeature):
 
     def tasks_ended(self) -> None:
         apply = self.apply
+        # Under an option such as `--tags`, the run may not have loaded every task, so no list of them is passed.
         project_tasks = () if apply.is_partial else [task.address for task in apply.project.loader.tasks.values()]
         self.recording.last_changes.end(apply.observer.changed_tasks(), self.recording.run, project_tasks)
 
@@ -64,11 +65,14 @@ class SavedPlan(ApplyFeature):
         self._release_if_unchanged()
 
     def tasks_ended(self) -> None:
-        has_succeeded = self.apply.code == 0 and self.apply.plan.has_work  # its removals are still to come
+        # After a successful apply, the mark stays if the plan has any work. That work may be removals, which are still
+        # to come.
+        has_succeeded = self.apply.code == 0 and self.apply.plan.has_work
         if not has_succeeded:
             self._release_if_unchanged()
 
     def _release_if_unchanged(self) -> None:
+        """Remove the mark from a saved plan if the apply has changed nothing, so that it can be applied again."""
         ledger, fingerprint = self.recording.ledger, self.recording.fingerprint
         if fingerprint and not self.apply.observer.may_have_acted:
             APPLIED.edit(ledger, fingerprint, lambda _: None)
@@ -97,6 +101,8 @@ class Readings(ApplyFeature):
         refreshes = not apply.project.request.no_refresh
         self._reading = Refresh(apply.project, ledger, stack, refreshes=refreshes)
         self._has_removals = any(apply.plan.replacements) or apply.plan.orphans.has_work
+        # `intact` holds what had not drifted before the apply, for the resources that the plan may change without
+        # checking them. It must be read before the first task. `--no-refresh` omits that.
         if refreshes:
             self._reading.intact = read_unchecked(apply.project, ledger, stack, apply.plan)
         if not self._has_removals:
@@ -122,7 +128,11 @@ class Readings(ApplyFeature):
 
 
 class HostRecords(ApplyFeature):
-    """Records which actions have run, what commands and rsync have left, and which rebuilt hosts have this stack."""
+    """Updates the ledger's record of each host.
+
+    The record says which actions and steps have run, so that the next plan can tell the *standing* ones. It also has
+    the changes that a later step reversed, the trees that were not read, and whether a rebuilt host lacks this stack.
+    """
 
     def begin(self) -> None:
         self._trees = UnreadTrees()
@@ -145,7 +155,7 @@ class HostRecords(ApplyFeature):
             self._trees.edit(apply.succeeded if apply.is_whole_run else (), mask),
         ]
         if not apply.is_partial:
-            is_complete = has_all_hosts and not apply.unfinished  # no other host is to get this stack
+            is_complete = has_all_hosts and not apply.unfinished  # so no host lacks this stack any more
             edits.append(no_longer_rebuilt(None if is_complete else apply.succeeded))
         AppliedActions(ledger, stack, mask).record(
             apply.plan,

@@ -83,6 +83,7 @@ class PendingWorkTracker(PendingTracker):
         self._recording = recording
         self._plan = plan = observer.plan
         self._playbook_of = {play.id: path for path, plays in playbooks for play in plays}
+        # By host, the handlers that earlier runs left pending. The store takes them over when the host's play begins.
         self._unadopted = {host: from_stored_form(handlers) for host, handlers in plan.pending_handlers.items()}
         for host, handlers in self._unadopted.items():
             self.carry_over(host, handlers)
@@ -96,15 +97,15 @@ class PendingWorkTracker(PendingTracker):
             for work in pending:
                 if work.kind is PendingKind.LOAD:
                     self._planned_loads[host, work.task].append(work)
-        # The tasks whose changes another task loads, as with the `template` above: in any earlier run, and in this one.
-        # This run's list begins with those for which a load is still pending.
+        # Both sets name tasks like the `template` above, whose changes a later task loads. The first is from earlier
+        # runs. The second is this run's, and starts with the tasks for which a load is still pending.
         self._needed_load_before = loaded_tasks(recording.ledger, recording.stack) if recording else set[str]()
         self._need_load = tasks_to_load(plan.pending_work)
         # By host, variable and task key: the changes that the variable holds, as `rules` does those of the `template`.
         self._changes: defaultdict[str, dict[str, dict[str, list[PendingWork]]]] = defaultdict(dict)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
-        """Take responsibility for the earlier handlers of `hosts`, and tell the store which playbook is running."""
+        """Take over the handlers that earlier runs left pending for `hosts`, and tell the store the playbook's name."""
         for host in hosts:
             self._store.adopt(host, self._unadopted.pop(host, ()))
         self.save()
@@ -141,6 +142,7 @@ class PendingWorkTracker(PendingTracker):
     def end(self, finished: Collection[str], keeping_handlers: Collection[str] = ()) -> None:
         """Clear the work that the `finished` hosts have done by running the whole playbook, and save the rest."""
         if self._recording is not None:
+            # A host that was `passed_by` has left a play early, as through `end_host`, so it has not run every task.
             complete = [host for host in finished if host not in self.passed_by]
             for host in complete:
                 for work in self._store.other_work(host):
@@ -155,15 +157,16 @@ class PendingWorkTracker(PendingTracker):
         return self._project.secrets.mask(str(task.label))
 
     def _answered(self, host: str, task: Task, *, has_run: bool) -> None:
+        """Clear the `CUT_OFF` work that `rounds` added for `task`, now that its outcome on `host` is known."""
         if host in self._irreversible_on.get(stable_address(task.address), ()):
             work = cut_off_work(task.address, self._name_of(task))
             if has_run:
                 self._store.discard(host, work)
-            else:  # if the task was cut off in an earlier run, only running it now makes up for that
+            else:  # `withdraw` keeps the work if an earlier run left it, since the task has still not run
                 self._store.withdraw(host, work)
 
     def _follow_changes(self, recording: Recording, task: Task, result: TaskResult) -> None:
-        """Note which changes `task` has loaded, and which ones its variables hold."""
+        """Record a load if `task` acts on changes in the variables that it read. Then note the variables it sets."""
         variables = self._changes[result.host]
         read_changes: dict[str, list[PendingWork]] = {}
         for read in reads_of(result).all if variables else ():
@@ -180,7 +183,8 @@ class PendingWorkTracker(PendingTracker):
     def _changes_in(self, task: Task, result: TaskResult) -> dict[str, list[PendingWork]]:
         """Return a possible load for each change in `result`, under the key of `task`.
 
-        If an earlier run has loaded the task's changes, these are pending at once.
+        If an earlier run has shown that this task's changes need a load, the loads are also stored as pending now, so
+        that they survive a failure before the loading task.
         """
         if not result.changed or task.kind is TaskKind.HANDLER:
             return {}
@@ -209,16 +213,16 @@ class PendingWorkTracker(PendingTracker):
 def _hides_change(task: Task, result: TaskResult) -> bool:
     """Whether `task` has failed after a change that the next apply would not see, so that its handlers must be kept.
 
-    That is a network device's call which got no answer, or a change after which a lifecycle rule has failed.
+    There are two cases: a call to a network device got no answer, or a lifecycle rule failed after the task's change.
     """
-    if result.uncommitted is not None and result.in_doubt:
+    if result.uncommitted is not None and result.in_doubt:  # `uncommitted` is set only for a device
         return True
     has_failed = (result.failed or result.unreachable) and not result.ignored
     return bool(task.lifecycle and result.notify and has_failed)
 
 
 def _may_load(task: Task, result: TaskResult) -> bool:
-    """Whether `task` has done something that cannot be undone, has tried to, or has passed that on to others."""
+    """Whether `task` counts as loading a change: it did or tried something irreversible, or started other tasks."""
     if result.skipped or task.kind is TaskKind.HANDLER:
         return False
     if not contacts_host(task):

@@ -62,7 +62,8 @@ class Preflight:
         self._no_refresh = options.no_refresh  # omit the settled steps that change nothing
         self._is_rollback = options.is_rollback
         self._machine_ids = _machine_ids(plan)
-        # the machines on which each host has something to compare, until its first batch that can do so
+        # By host, the machines on which it has something to compare. A host leaves this when its first batch begins,
+        # and returns if one of its machines could not be reached.
         self._waiting: dict[str, set[str]] = {}
         identified = set[str]()  # the machines whose identity a saved plan must check
         if plan.ledger and options.is_saved:
@@ -85,7 +86,10 @@ class Preflight:
         return self._machine_ids.get(machine, machine)
 
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
-        """Compare those of a batch's `hosts` that are new, and give those that differ a first task that stops them."""
+        """Compare the `hosts` whose first batch this is. A host that differs gets a first task that stops it.
+
+        Hosts of later batches are compared now, too, as far as this batch could change what they would find.
+        """
         new_hosts = {host: self._waiting.pop(host) for host in hosts if host in self._waiting}
         if not new_hosts:
             return
@@ -112,7 +116,7 @@ class Preflight:
             _stop_after_facts(iterator, task, differing)
 
     def _waiting_for_other_hosts(self, context: RunContext) -> dict[str, set[str]]:
-        """Return the waiting hosts whose reads the work of other hosts may change, each with its machines."""
+        """Return the waiting hosts, with their machines, that read something which other hosts' work may change."""
         return {
             host: machines
             for host, machines in self._waiting.items()
@@ -159,10 +163,13 @@ class Preflight:
             for machine, effects in effects_by_machine.items()
             if not (effects and effects.task_with_mark(OPAQUE))
         )
-        # These two ids stand for steps of `synchronize`, which have no resources to exclude (see `transfers`).
+        # Steps of `synchronize` have no resources to exclude, so two placeholder ids stand for them. Once the apply has
+        # run tasks on a machine, all its transfers are left out. Once it has written anywhere, so are the transfers
+        # whose source a task may have built.
         left_out = {(machine, ALL_TRANSFERS) for machine, effects in effects_by_machine.items() if effects}
         if self._has_begun:
             left_out.add((host, BUILT_TRANSFERS))
+        # The condition only saves time: it names all that can make `_may_have_changed` true.
         if self._handled or self._effects or self._is_rollback or CONTROLLER in comparable_machines:
             for step, _call, resource in observations_of(self._plan.hosts[host], no_refresh=self._no_refresh):
                 machine = step.scope or host
@@ -207,6 +214,7 @@ class Preflight:
             managed = [resource for resource in step.resources if resource.change is not Change.READ]
             changed = tuple(resource for resource in managed if resource.changes)
             may_have_acted = step.verdict is Verdict.ACTION or (step.verdict is Verdict.FAILURE and not result.halts)
+            # An `opaque` change, such as a package's installation, has effects beyond its resource.
             may_change_anything = any(resource.opaque for resource in changed) or (may_have_acted and not changed)
             # Hosts with a local connection usually stand for different things, and do not affect each other.
             has_local_connection = (
@@ -227,6 +235,7 @@ def _is_made_by_apply(resource: Resource) -> bool:
 
 
 def _is_probed(step: Step) -> bool:
+    """Whether the plan has read something for `step` that can be read again and compared."""
     return bool(step.calls or step.undecided.probes or step.transfer or step.guessed or step.follows_other_hosts)
 
 

@@ -65,7 +65,7 @@ class ApplyProgress(RunProgress):
         retried: The hosts whose failed handlers run again after the prune.
         has_run_all_tasks: Whether nothing has failed, except for the handlers of the `retried` hosts.
         removed: The removals that have been made, once the feature `Removals` has ended.
-        edits: The `RemovalRecorder.edits` of the removals.
+        edits: The edits of files that the removals have made (`RemovalRecorder.edits`), for the new readings.
         scans: The scans of the hosts that were made before the removals.
         before_disconnecting: What a feature does with the workers of the tasks, after the logins were checked.
         source: Where the apply's revision comes from. None if it stores none.
@@ -96,7 +96,7 @@ class ApplyProgress(RunProgress):
         self.source = source
         self.working = set(self.plan.hosts).difference(self.plan.skipped_hosts)
         if isinstance(source, Reverts):
-            self.working &= source.holding.roles.affected
+            self.working &= source.holding.roles.affected  # `Reverts` is the source of a rollback
         self.is_partial = bool(restricting_option(project))
 
         self.code = 0
@@ -131,8 +131,9 @@ class ApplyProgress(RunProgress):
 
     @contextmanager
     def tracking(self, context: RunContext) -> Generator[RunContext]:
-        """After the scheduler's run, record the hosts that it has left unfinished."""
+        """After the scheduler's run, set `unfinished` and `succeeded`, and tell the history."""
         yield context
+        # A host that `--skip-unchanged` skips counts as working only if it has failed all the same.
         self.working.update(set(self.plan.skipped_hosts).intersection(context.failed_hosts.hosts))
         only_compared = set(self.plan.skipped_hosts) - self.working
         self.unfinished = set(unfinished_hosts(self, context)) - only_compared
@@ -200,7 +201,7 @@ class Failures:
         if result.ignored or result.retried or not (result.failed or result.unreachable):
             return
         host = result.host
-        if result.unreachable or result.halts:  # no orphan has caused that
+        if result.unreachable or result.halts:  # no orphan is the cause, so a prune would not fix it
             self.hosts.discard(host)
             self.after_all_tasks.discard(host)
             return

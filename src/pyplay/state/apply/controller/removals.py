@@ -51,7 +51,7 @@ if TYPE_CHECKING:
 
 
 class Removals(ApplyFeature):
-    """Makes the removals of the plan."""
+    """Makes the plan's removals: the old resources of replacements, and the prune."""
 
     def observing(self, observer: Observer) -> Observer:
         """Let rolling plays prune in their batches."""
@@ -79,10 +79,12 @@ def hosts_with_removals(plan: Plan) -> set[str]:
 
 
 def _pruned_hosts(plan: Plan) -> set[str]:
+    """Return the hosts on which the prune changes something."""
     return {removal.claim.host for removal in plan.orphans.removals if plan.orphans.prunes and removal.changes}
 
 
 def _replaced_later(plan: Plan) -> set[str]:
+    """Return the hosts whose old resources are removed after all tasks, as under `create_before_destroy`."""
     return {host for host, _, each in plan.replacements if each.removals and not each.removes_first}
 
 
@@ -96,7 +98,7 @@ def hosts_to_retry(apply: ApplyProgress) -> Collection[str]:
         return ()
     if _replaced_later(apply.plan):  # `create_before_destroy` requires an apply without any failure
         return ()
-    # A failed host has also missed a planned change of a task, or cannot be expected to answer any more.
+    # A prune cannot fix a host that has also missed a task's planned change, or that no longer answers.
     for host in failed:
         if apply.observer.has_missed_changes(host, of_handlers=False) or not apply.guard.may_read(host):
             return ()
@@ -104,6 +106,7 @@ def hosts_to_retry(apply: ApplyProgress) -> Collection[str]:
 
 
 def _outcome_of_tasks(apply: ApplyProgress) -> TaskOutcome:
+    """Return what the prune must know about the tasks to decide on which hosts it may remove something."""
     others = (host for host in apply.plan.hosts if host not in apply.retried)
     return TaskOutcome(
         code=apply.code,
@@ -141,6 +144,7 @@ def _remove_old_resources(remover: Remover, observer: ApplyObserver, recording: 
         )
         name_suspects(remover, kept_removals, replacing.failed_hosts, run)
     removed = (removal for each in replacing.started.values() if each.removes_first for removal in each.removals)
+    # `loss` is what a removal destroys and no undo can restore.
     if any(removal.changes and removal.loss for removal in (*removed, *due_removals)):
         amend(remover.ledger, run, replaced=True)  # an undo would remove the new resources, and lack the old ones
     if not due_removals:
@@ -160,6 +164,7 @@ def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) ->
     for host, step, replacement in plan.replacements:
         has_started = (host, stable_address(step.address), step.item) in replacing.started
         if not has_started and replacing.history.has_fired(host, replacement.watches):
+            # If only some of the step's resources are replaced because of the trigger, `reapplied` names those.
             triggered = replacement.reapplied or replacement.resources
             due = (resource for resource in step.managed if resource.id in triggered)
             missed.update(key_of(host, step, resource) for resource in due)
@@ -173,7 +178,10 @@ def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Transaction:
 
 
 class BatchPrune(ForwardingObserver):
-    """Makes the removals that have a `rolling_play`, just before that play flushes the handlers of its `tasks`."""
+    """Prunes the hosts of a rolling play in their own batch, after `tasks` and before the handlers that follow them.
+
+    It makes only the removals that name that play as their `rolling_play`.
+    """
 
     def __init__(self, observer: Observer, progress: ApplyProgress, remover: Remover, recording: Recording) -> None:
         super().__init__(observer)
@@ -190,7 +198,8 @@ class BatchPrune(ForwardingObserver):
     ) -> None:
         """Prune `hosts` if they have run the `tasks` of their play, and nothing has failed."""
         batch = self._progress.batch
-        # Under the strategy `free`, other hosts may be in the middle of a task.
+        # `flush_points[1]` is the flush of handlers after `tasks`. All live hosts must have reached it: under the
+        # strategy `free`, some may still be in the middle of a task.
         if self._removals and batch and task is batch.play.flush_points[1] and set(hosts).issuperset(batch.live):
             self._prune_unless_failed(batch, hosts)
         super().meta_reached(iterator, task, hosts, handlers)
@@ -203,7 +212,10 @@ class BatchPrune(ForwardingObserver):
             self._prune(batch, removals)
 
     def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
-        """Continue a rollout after a handler that needs what was pruned. The play's own checks decide on the host."""
+        """Whether to ignore a pending handler's failure in a rolling play, because it names something just pruned.
+
+        The rollout then continues, and the play's own checks decide whether the host is healthy.
+        """
         batch = self._progress.batch
         return (
             batch is not None
@@ -212,7 +224,10 @@ class BatchPrune(ForwardingObserver):
         )
 
     def _has_applied_all(self, batch: Batch, host: str) -> bool:
-        """Whether `host` has orphans here, has had no failure, and has made all planned changes up to its handlers."""
+        """Whether `host` has orphans to prune in this play, has not failed, and has missed no change that is due.
+
+        The changes of handlers and `post_tasks` are not due yet, since they follow the prune.
+        """
         if (batch.play.address, host) not in self._removals or host in self._progress.failures.hosts:
             return False
         post_tasks = Section(batch.play.post_tasks)
@@ -221,6 +236,7 @@ class BatchPrune(ForwardingObserver):
 
     def _prune(self, batch: Batch, planned: Sequence[Removal]) -> None:
         def expect(removals: Sequence[Removal]) -> None:
+            """Tell the apply's observer of `removals` and their handlers, so that those may run without a step."""
             for removal in removals:
                 for host, _play, name in removal.notifications.handlers:
                     self._progress.observer.expect_handlers(host, batch.handlers.find(name))

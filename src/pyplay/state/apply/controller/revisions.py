@@ -48,7 +48,7 @@ class Revisions(ApplyFeature):
             "selection": {name: getattr(request, name) for name in _SELECTION if getattr(request, name)} or None,
             "incomplete": sorted(apply.working),
         }
-        if isinstance(source, Reverts):
+        if isinstance(source, Reverts):  # a rollback, which reuses the stored revision of its target
             target = source.share.target
             fields["takes_back"] = [run.name for run in source.subject.taken_runs]
             fields.update(RunFields(revision=target.revision, commit=target.commit, rolls_back_to=target.name))
@@ -66,6 +66,7 @@ class Revisions(ApplyFeature):
         return self.recording.ledger.codec.digest([self.recording.stack, source.identity], secret=True)
 
     def tasks_ended(self) -> None:
+        """Choose the summary's hint on how to revert this apply, if it has changed anything."""
         apply, recorder = self.apply, self.recording.recorder
         has_changed = recorder.changed or recorder.has_observed_files
         if not (isinstance(apply.source, NewRevision) and (has_changed or apply.observer.changed_tasks())):
@@ -78,6 +79,7 @@ class Revisions(ApplyFeature):
             apply.revert_hint = f"To revert its changes: pyplay undo {run}{options}"
 
     def end(self) -> None:
+        """Record on which hosts the apply or rollback is incomplete, and whether it has succeeded as a whole."""
         apply, hosts = self.apply, self.apply.plan.hosts
         if apply.source is None:
             return
@@ -85,6 +87,7 @@ class Revisions(ApplyFeature):
         if isinstance(apply.source, Reverts):
             incomplete |= apply.unreverted
             share, affected = apply.source.share, apply.source.holding.roles.affected
+            # The hosts that are now at the target revision: they had nothing to revert, or were fully rolled back.
             returned = sorted(share.unaffected | affected.difference(incomplete, apply.plan.unreached))
             self._tell_status(share.target)
         else:  # the revision was stored before the tasks ran, or by an apply to other hosts
@@ -105,6 +108,7 @@ class Revisions(ApplyFeature):
         )
 
     def _tell_status(self, target: RunRecord) -> None:
+        """Record for `pyplay status` that the hosts which ran tasks were rolled back to the run `target`."""
         project, history = self.apply.project, self.apply.history
         if history is None:
             return
@@ -124,6 +128,7 @@ class RollbackRemovals(Removals):
         return cast("Reverts", self.apply.source)
 
     def begin(self) -> None:
+        """Make the hosts run their tasks in step, and tell the workers which resources they must not change."""
         run_in_order(self.apply.project)
         self.recording.recorder.ledger_view.holding = self._reverts.holding
 
@@ -146,7 +151,10 @@ class RollbackRemovals(Removals):
 
 
 class _BatchReverts(BatchPrune):
-    """Makes each revert of a batch in its slot. Their handlers run with those of the revision's tasks."""
+    """Makes each revert of a batch at its `Slot`: before a certain task, or at one of the play's flushes of handlers.
+
+    The handlers that the reverts notify run with those of the revision's tasks.
+    """
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
@@ -154,7 +162,8 @@ class _BatchReverts(BatchPrune):
         self._observer.meta_reached(iterator, task, hosts, handlers)
         batch = self._progress.batch
         if batch and task in batch.play.flush_points:
-            # The last slot that is due after `pre_tasks`, after `tasks`, and after `post_tasks`.
+            # A play flushes handlers after `pre_tasks`, `tasks` and `post_tasks`. `EARLY` slots are due at the first
+            # flush and `LATE` ones at the last. The second makes whatever is left of the slots in between.
             latest = (EARLY, LATE - 1, LATE)[batch.play.flush_points.index(task)]
             self._revert(batch, hosts, lambda slot: slot.position <= latest)
 
@@ -164,6 +173,7 @@ class _BatchReverts(BatchPrune):
         return self._observer.rounds(iterator, task, rounds)
 
     def _revert(self, batch: Batch, hosts: Sequence[str], is_due: Callable[[Slot], bool]) -> None:
+        """Make the waiting reverts of `hosts` whose slot `is_due`, and remove them from the waiting ones."""
         slots = cast("Reverts", self._progress.source).slots
         due: list[Removal] = []
         for host in hosts:

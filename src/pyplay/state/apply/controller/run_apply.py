@@ -108,7 +108,10 @@ def _announce_to_history(console: Console, plan: Plan, options: ApplyOptions) ->
 
 
 def _conclude_history(apply: ApplyProgress) -> None:
-    """Record that the hosts with removals have succeeded, unless a removal has failed."""
+    """Let the history count the hosts with removals as finished, now that the removals have ended.
+
+    `_announce_to_history` has held them back. They stay so if the tasks have failed, except in a rollback.
+    """
     if apply.history is None or apply.code == INTERRUPTED:
         return
     if apply.has_run_all_tasks:
@@ -128,8 +131,10 @@ def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[Ap
     recorder.result_listeners = [feature.result_received for feature in attached]
     # After a crash, an open intent also stands for its task's handlers. So those must be saved before it is closed.
     recorder.before_closing = apply.pending.save
+    # The tasks whose last change was never loaded report a change once more (see `pending_work_tracker`).
     recorder.ledger_view.loads = loads_among(apply.plan.pending_work)
     recorder.is_partial = apply.is_partial
+    # The run's record lists skipped hosts with 0 tasks.
     recorder.seen.update(dict.fromkeys(apply.plan.skipped_hosts, 0))
     # If a loop stops early, the recorder must know which items have not started, since they may have intents.
     recorder.items_from = partial(_items_from, apply.project, Approvals(apply.plan))
@@ -151,7 +156,9 @@ def _run_tasks(
     observer: Observer = apply
     for feature in attached:
         observer = feature.observing(observer)
-    if not (apply.working or options.is_saved):  # no host needs the variables of the skipped ones
+    # If every host is skipped, none needs the others' variables, so they need not enter the plays. For a saved plan
+    # they must, to be compared with it.
+    if not (apply.working or options.is_saved):
         observer = WithoutHosts(observer, set(apply.plan.skipped_hosts))
     try:
         apply.code = _run_playbooks(apply, options, recording, observer)
@@ -169,9 +176,11 @@ def _run_tasks(
 
 
 def _run_playbooks(apply: ApplyProgress, options: ApplyOptions, recording: Recording | None, observer: Observer) -> int:
+    """Run the playbooks under the login guard, with the workers in `ApplyMode`, and return the exit code."""
     project = apply.project
     ledger_view = recording and recording.recorder.ledger_view
     baselines = take_baselines(project)
+    # Tell the workers whether tasks may write on the controller, and whether the snapshot lacks some contents.
     if isinstance(replay := view(), Replay):
         task_log = replay.own_writes.log if replay.own_writes else ""
         options = replace(options, task_log=task_log, may_lack_files=replay.may_lack_files)

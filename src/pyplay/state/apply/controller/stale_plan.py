@@ -1,8 +1,9 @@
-"""What an apply does in the ledger: take locks, reject a stale or already applied plan, and record the run.
+"""Open an apply's record in the ledger (`record_apply`): take the locks, and refuse a plan that has become stale.
 
-A plan is stale if another run has since recorded a resource that it changes, or wanted one that it removes. It is also
-stale if an apply has since run its tasks from different inputs, or if the ledger now has another machine under a host's
-name. That is checked after the hosts are locked, so no other apply can come between the check and the changes.
+A plan is stale if another run has since recorded a resource that the plan changes, or has declared one that the plan
+removes. It is also stale if it was already applied, if an apply has since run its tasks from different inputs, or if
+the ledger now has another machine under a host's name. That is checked after the hosts are locked, so no other apply
+can come between the check and the changes.
 
 `plan.ledger`, a `Basis`, holds the state of the ledger on which the plan was made.
 """
@@ -68,7 +69,8 @@ class EarlyLocks(ExitStack):
         if uses_ledger(project) and self.locks is None:
             ledger = self.enter_context(closing(open_ledger(project)))
             check_key(ledger)
-            if self._operation == "apply":  # before the hosts are probed, and approval is asked for
+            # Refuse a missing inventory source now, before the hosts are probed and the user is asked for approval.
+            if self._operation == "apply":
                 _refuse_lost_sources(project, ledger, stack_of(project))
             self.locks = self.enter_context(locks_of(project, ledger, f"{self._operation} {stack_of(project)}"))
             self.locks.take([scope_lock(host) for host in hosts_of(project)])
@@ -90,15 +92,18 @@ class ApplyRecording(Recording):
     ) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.last_changes = changes
-        self.fingerprint = fingerprint  # that of a saved plan
+        self.fingerprint = fingerprint  # that of a saved plan, and otherwise ""
+        # These inventory sources were read by the last apply and are missing now, but a task of the playbook may
+        # generate them. So they are no error yet. `changed_variables` stops the hosts if they stay missing.
         awaited = lost_sources(project, ledger, stack, basis, generated=True)
         self.awaited_sources = [error.origin.path for error in awaited if error.origin]
 
     def expect_machines(self, basis: Basis) -> None:
         """Record the machines that answered the plan, so that the apply's intents can be tied to them.
 
-        A host's name may come to mean another machine. One is proven to be the recorded machine by its connection (the
-        address or the host key) and an unchanged machine id. An unproven one gets no intents; see `ledger.machines`.
+        A host's name may come to mean another machine. A machine counts as the recorded one only if both its connection
+        (the address or the host key) and its machine id match. No intents are written for any other machine; see
+        `ledger.machines`.
         """
         self.recorder.ledger_view.planned_machines = basis.machines
         update(self.ledger, lambda: recording_transaction(self.ledger, basis.machines))
@@ -113,11 +118,14 @@ def record_apply(
     inputs: str,
     fingerprint: str,
 ) -> Generator[ApplyRecording | None]:
-    """Lock the ledger for applying `plan`, and yield the recording.
+    """Prepare the ledger for applying `plan`, yield the apply's recording, and close that record afterwards.
 
-    If the ledger is disabled, yield None. `locks` are the locks that were taken before planning, if any.
-    `inputs` is the digest of the plan's inputs. Only a saved plan has a `fingerprint`.
-    Raises LockedError, StaleError and InventoryError.
+    Before the block, this takes the locks, resolves the intents of crashed applies, refuses a stale plan, and records
+    that the run has begun. If the block ends without an error, it ends the run and drops the change records of runs
+    older than `undo_runs`. If the ledger is disabled, it only yields None.
+
+    `locks` are the locks that were taken before planning, if any. `inputs` is the digest of the plan's inputs. Only a
+    saved plan has a `fingerprint`. Raises LockedError, StaleError and InventoryError.
     """
     if plan.ledger is None and not uses_ledger(project):
         yield None
@@ -141,6 +149,7 @@ def record_apply(
             project, ledger, stack, held_locks, basis=plan.ledger, changes=changes, fingerprint=fingerprint
         )
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
+        # The run's record names the tasks that cannot be undone, and those whose changes still need a load.
         recording.begin(
             (step.name for step in steps if step.irreversible or step.may_write), tasks_to_load(plan.pending_work)
         )
@@ -161,6 +170,7 @@ def record_apply(
 
 
 def _refuse_lost_sources(project: Project, ledger: Ledger, stack: str, basis: Basis | None = None) -> None:
+    """Raise InventoryError if an inventory source that the last apply read is unreadable, and no task generates it."""
     if errors := lost_sources(project, ledger, stack, basis):
         raise InventoryError(errors)
 
@@ -172,7 +182,8 @@ def _locks_for(plan: Plan, ledger: Ledger, holder_id: str) -> set[str]:
     for key, changes in _resources_of(plan):
         is_part = kind_of(key.kind).is_part
         if key.scope not in hosts and (changes or is_part):
-            # Two edits of one file would overwrite each other, even if they change different lines.
+            # Lock the whole file for a part, since two edits of one file would overwrite each other even if they change
+            # different lines. A part that stays unchanged needs only a shared lock.
             digest = ledger.codec.digest(("path", key.id.file) if is_part else key.id, secret=True)
             locks.add(resource_lock(key.scope, digest, shared_by="" if changes else holder_id))
     return locks
@@ -190,7 +201,7 @@ def _resources_of(plan: Plan) -> Iterator[tuple[Key, bool]]:
 
 
 def _why_stale(project: Project, plan: Plan, ledger: Ledger, changes: LastChanges, fingerprint: str) -> Iterable[str]:
-    """Return the reasons why `plan` can no longer be applied, if there are any."""
+    """Return the reasons why `plan` can no longer be applied, if there are any. Only the first kind found is given."""
     reasons = list(stale_reasons(plan, ledger, trusts_unchanged=project.request.no_refresh))
     reasons = reasons or list(chain(outdated_removals(plan, ledger), changes.stale_reasons()))
     if fingerprint and plan.ledger is not None:
@@ -204,6 +215,7 @@ def _replaced_machines(basis: Basis, ledger: Ledger) -> Iterator[str]:
     """Yield a message for each name that the ledger has given to another machine since the plan was made."""
     recorded = MACHINE.read_all(ledger)
     for name, planned in basis.machines.items():
+        # `void` names the machines that the plan already suspected of being others than the ledger describes.
         if name != CONTROLLER and name not in basis.void and machines.is_other_machine(recorded.get(name), planned):
             yield f"{name} now refers to a different machine than in the plan"
 

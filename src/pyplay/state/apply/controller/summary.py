@@ -116,7 +116,7 @@ def _reasons_of(stopped: TaskResult) -> Sequence[str]:
 
 
 def _advice_lines(project: Project, observer: ApplyObserver) -> Iterator[str]:
-    """Yield what to do about contradicted hosts. What the apply has caused itself would stop the next one, too."""
+    """Yield what to do about contradicted hosts. A new plan does not help if the playbook caused the difference."""
     if project.callback_variables:
         for plugin, names in project.callback_variables.items():
             yield f"The callback {plugin} set values that it did not set during planning: {', '.join(sorted(names))}."
@@ -168,6 +168,7 @@ def _format_task_names(steps: Sequence[Step], failed: Sequence[Step] = ()) -> st
 
 def warn_of_new_hosts(project: Project, plan: Plan) -> None:
     """Warn of the hosts that the plays of `project` would select now, but that the saved `plan` lacks."""
+    # `project.inventory` is the plan's copy, so the inventory must be read again.
     if (inventory := _current_inventory(project)) is None:
         return
     if new_hosts := sorted(hosts_of(project, inventory).difference(hosts_of(project), plan.hosts)):
@@ -178,6 +179,7 @@ def warn_of_new_hosts(project: Project, plan: Plan) -> None:
 
 def _current_inventory(project: Project) -> Inventory | None:
     """Read the inventory as it is now, without warnings. The apply does not need it, so None stands for an error."""
+    # Read the real files for a moment, instead of the plan's snapshot.
     replay = inputs.install(inputs.InputView())
     try:
         # The apply may run in another checkout than the plan. A source with a comma is a list of hosts.

@@ -69,13 +69,18 @@ class TaskWatch:
         self._reports_files = reports_files
         self.is_parallel = False
         self._seen: list[_ItemFiles] = []
+        # Dicts serve as ordered sets. `_unattributed` has the changed files that another task may have changed instead,
+        # and `_limits` the messages about scans that were cut short.
         self._unattributed: dict[tuple[str, str], None] = {}  # by host and path
         self._limits: dict[tuple[str, str], None] = {}  # by host and text
-        self._database: Observation | None = None
+        self._database: Observation | None = None  # set once a scan has seen a database change
         self._uses_secret = False
 
     def around(self, recorder: ItemRecorder, parts: ItemParts) -> ItemParts:
-        """Return `parts` with the watch for the item of `recorder` added."""
+        """Return `parts` with the watch for the item of `recorder` added.
+
+        Only commands and third-party modules are scanned. Other actions are wrapped too, to notice overlaps with them.
+        """
         directories = recorder.item.context.settings.watched_directories
         if not directories:
             return parts
@@ -102,7 +107,7 @@ class TaskWatch:
                     answer = await proceed(call)
                 except ActionFailed as error:
                     answer, failure = error.result, error
-        if "ansible_job_id" in answer:
+        if "ansible_job_id" in answer:  # an async job may change files during later tasks
             background = cast("TaskRemote", call.remote).request.background
             self._overlaps.note_job(item.target, answer, background.seconds if background else None)
         if watch is not None and watch.reports:
@@ -115,6 +120,7 @@ class TaskWatch:
     async def _note_reports(
         self, recorder: ItemRecorder, watch: FileWatch, call: ActionCall, answer: Result, *, has_overlapped: bool
     ) -> None:
+        """Take the scans from `watch`, mask secrets in their paths, and keep the files that this item has changed."""
         item = recorder.item
         answers: list[WatchReport] = list(map(parse_report, watch.reports))
         watch.reports.clear()
@@ -149,6 +155,7 @@ class TaskWatch:
             hidden = recorder.ledger_view.hidden_paths(claimant.machine)
             hidden.update(file.resource.id.identity for file in files if MASK in file.shown_path)
             files = [file._replace(shown_path=without_hidden(file.shown_path, hidden, directories)) for file in files]
+        # If something else ran on the machine meanwhile, only the module's declared file is certain to be its work.
         if has_overlapped or may_meet_other_hosts(item, claimant.machine):
             others = (file for file in files if file.resource.id.identity != only_file)
             self._unattributed |= {(item.target, file.shown_path): None for file in others}
@@ -156,9 +163,10 @@ class TaskWatch:
         self._seen.append(_ItemFiles(recorder, claimant, files, only_file, has_own_diff=bool(answer.get("diff"))))
 
     def added_to(self, result: TaskResult, ledger_view: LedgerView | None) -> TaskResult:
-        """Return the task's `result` with what has been seen."""
+        """Return the task's `result` with the changed files. Also tell `ledger_view` which paths are secret."""
         attachments: Attachments = result.attachments or Attachments()
-        if ledger_view is not None and attachments.notes:  # a later command may change a file that the task manages
+        # If the task manages a file with a secret name, hide that name when a later command changes the file.
+        if ledger_view is not None and attachments.notes:
             for key in (each.key for each in attachments.notes.reports if IDENTITY in each.resource.secret):
                 ledger_view.hidden_paths(key.scope).add(key.id.file)
         if not (self._seen or self._limits):
@@ -246,6 +254,7 @@ def _shown(all_seen: Iterable[_ItemFiles], *, is_secret: bool) -> Iterator[FileC
 
 
 def _has_unread_content(resource: Resource) -> bool:
+    """Whether the file may have changed although its attributes are equal, because its content was not read."""
     return resource.before == resource.after and resource.kept.get("content") is False
 
 

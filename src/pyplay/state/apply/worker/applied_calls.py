@@ -69,6 +69,7 @@ class AppliedCalls:
 
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make a call and record it, unless it went as planned and the ledger already has its step."""
+        # The recheck travels in the call's options, because `send` passes only the call on to `_examine`.
         recheck = Recheck(self._checks.planned_calls, self._item, self.step, call)
         finding = await self._recorder.send(call._replace(options={**call.options, RECHECK: recheck}), self._examine)
         # `removals` checks for removals that the plan has not listed; see `unlisted_removals`.
@@ -77,6 +78,7 @@ class AppliedCalls:
         step = self.step
         ledger_view = self._recorder.ledger_view
         if step and ledger_view and finding.is_as_approved and self.is_in_ledger is None:
+            # `is_as_approved` means that the host has only confirmed that the plan's unchanged state still holds.
             host = str.__str__(self._item.host)
             self.is_in_ledger = self._has_identity_of(step) and ledger_view.is_recorded(host, step)
         if not (finding.is_as_approved and self.is_in_ledger):
@@ -103,6 +105,7 @@ class AppliedCalls:
         key = _call_key(call.name, call.args)
         has_other_arguments = key in self._planned_calls and self._planned_calls[key].args != call.args
         self._check_text(call)
+        # An exempt task drops its planned calls, so that none of its calls is compared.
         if self._checks.exemption.granted or (has_other_arguments and self._checks.may_differ()):
             self._planned_calls.clear()
         approved = self._planned_calls.pop(key, None)
@@ -115,11 +118,13 @@ class AppliedCalls:
             await self._intents.announce_unplanned(call)
         # With `brief`, the host may just confirm the plan. Its finding then `is_as_approved`.
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
+        # A check-mode answer that was read early may already confirm the plan, so that the call is not needed.
         if approved and (finding := await recheck()):
             return replace(finding, resources=approved.resources, is_as_approved=True) if brief else finding
         terms = self._terms_for(call, approved, brief=brief)
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
         if finding.contradicted and approved and self._is_done_by_other_host(approved, finding):
+            # Repeat the call, and this time expect it to change nothing.
             self._checks.exemption.granted = True  # the plan is wrong about the task's handlers and variables, too
             unchanged = replace(approved, changed=False, resources=finding.resources)
             terms = replace(terms, approved=unchanged, inventories=None)
@@ -145,6 +150,7 @@ class AppliedCalls:
         ledger_view = self._recorder.ledger_view
         if ledger_view is None or brief or traits_of(call.name).name not in ("user", "group"):
             return terms
+        # An account's module also needs the recorded directories and leftover homes, whose owners the host checks.
         machine = self._recorder.machine()
         return replace(
             terms, user_directories=ledger_view.user_directories(machine), left_homes=ledger_view.left_homes(machine)
@@ -153,7 +159,8 @@ class AppliedCalls:
     def _check_text(self, call: RemoteCall) -> None:
         """Raise HaltError if the item has used a variable that a stopped host lacks, or if `call` writes other text.
 
-        The host compares a text that the plan knew in full. Of any other, the known parts are compared here.
+        The host compares a text that the plan knew in full. If the plan knew only parts, as in `port=(known after
+        apply)`, this checks that the real text still has those parts.
         """
         step = self.step
         is_compared = step is not None and not step.is_uncertain
@@ -176,6 +183,7 @@ class AppliedCalls:
         return is_possible and planned.changed and not any(resource.changes for resource in finding.resources)
 
     async def _refuse_unlisted_removal(self, call: RemoteCall) -> None:
+        """Under `--strict`, raise HaltError if the unplanned `call` would remove something that the plan omits."""
         if (removals := self._checks.removals) is None:
             return
         if objection := await removals.objection(self._recorder, call, hides_values=self._checks.hides_values()):
@@ -228,6 +236,7 @@ class AppliedCalls:
         is_edited = not has_same_state(planned, finding.resources)
         if step and is_edited and self._can_show_diff(step, planned, finding):
             lines += edited_lines(step, finding.result.get("diff"), self._item.base.environment.secrets)
+        # An edit on the host explains the difference by itself. Otherwise a changed read may be the cause.
         if not (self.settled and is_edited):
             lines += self._checks.causes()
         if step:

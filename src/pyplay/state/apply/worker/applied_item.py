@@ -187,15 +187,19 @@ class AppliedItem:
     async def _is_caused_by_playbook(self, step: Step, reread: Reread) -> bool:
         """Whether the playbook itself explains why the result of `step` differs from the plan's."""
         host = self._item.host
-        # A block that is retried until something changes is meant to read another value in the end.
+        # The plan expects a retried block to wait for something, so its reads are meant to change.
         if self._approvals.awaits(host, self._item.task.attempt):
             return True
+        # The step gathers facts, and an earlier task of this host may have changed them.
         if step.follows_work and self._approvals.follows_own_work(host, step):
             return True
         return self._approvals.may_be_caused_by_playbook(host, step) or await self._changes_by_itself(step, reread)
 
     async def _changes_by_itself(self, step: Step, reread: Reread) -> bool:
-        """Whether all that differs from the plan differs again a second later, as a time or a random name does."""
+        """Whether the values that differ from the plan change by themselves, as a time or a random name does.
+
+        To find out, this waits a second and runs the action once more.
+        """
         paths = differing_paths(reread.planned, reread.stored)
         if not paths or self._compared_call is None or (step.answer is None and reread.read.is_builtin):
             return False
@@ -225,6 +229,7 @@ class AppliedItem:
         self._item.loop_state.store.merge({"facts": {host: values}, VERSIONS: {host: versions}})
 
     async def _mark_pending_change(self, proceed: RunAction, call: ActionCall) -> Result:
+        """Run the action, and report a change if an earlier run's change has yet to be loaded, or is rolled back."""
         return self._recorder.with_owed_change(await proceed(call))
 
     async def _mark_replaced_as_changed(self, proceed: RunAction, call: ActionCall) -> Result:
@@ -249,20 +254,21 @@ class AppliedItem:
             return await proceed(call)
         if step.replacement or step.lifecycle:
             step = await self._remove_replaced(step)
-        # The plan keeps an `answer` for a read and for a failure. A read is repeated with plain, unchecked calls, and
-        # `_compare_result` looks at what it finds now.
+        # The plan keeps an `answer` for a read and for a failure. First case: a read, or a task that counts as no
+        # change. It is repeated with unchecked calls, and `_compare_result` compares what it finds now.
         if step.answer is not None and (step.verdict is Verdict.READ or traits.is_harmless(call.task, call.args)):
             self._compared_step = step
             self._compared_call = call
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
         self._item.unexpected_facts.update(step.unexpected_facts)  # these must not replace the user's variables
-        if step.answer is not None:
+        if step.answer is not None:  # second case: the task failed in the plan
             return await self._repeat_failure(call, to_stored(step.answer))
         changes_nothing = step.verdict is Verdict.NONE
         starts_job = step.ending.detached  # with `poll: 0`; the plan cannot supply the job's id
         if self._apply_options.no_refresh and changes_nothing and step.settled and not starts_job:
             # The plan is certain that there is nothing to do, and `--no-refresh` says not to look again.
             return self._answer_from_plan(step)
+        # `synchronize` is compared through a dry run of rsync, and an action without planned calls in check mode.
         if is_transfer(step.action) and (step.transfer or not step.settled) and not call.check_mode:
             await self._check_transfer(call, step)
         elif changes_nothing and self._calls.settled and not step.calls:
@@ -273,7 +279,7 @@ class AppliedItem:
         self._compared_call = call
         self._calls.expect(step)
         answer = await proceed(call)
-        has_planned_status = bool(answer.get("changed")) != changes_nothing
+        has_planned_status = bool(answer.get("changed")) != changes_nothing  # it changed if and only if planned
         if self._calls.may_be_changed_by_playbook and step.settled and not has_planned_status:
             # The plan took this result to be known. So it is wrong about the task's handlers and variables, too.
             self._exemption.granted = True
@@ -325,7 +331,7 @@ class AppliedItem:
         removed = await begin_replacement(self._recorder, rules, step)
         if removed is None:
             return step
-        if removed.status is Status.LEFT:
+        if removed.status is Status.LEFT:  # the old resource was left in place, though the plan removes it
             raise contradiction([removed.reason])
         if removed.status is not Status.DONE:
             raise ActionRefused(removed.reason)
@@ -391,6 +397,7 @@ class AppliedItem:
     def _find_planned_step(self, args: ModuleOptions) -> Step | None:
         """Return the item's planned step, or None if the item may run without one.
 
+        This also gives the matching steps to the device check, and sets how strictly the item's calls are compared.
         Raises HaltError if the plan does not allow the item.
         """
         steps = self._approvals.candidates(self._item.host, self._item.task.address, self._recorder.position)
@@ -406,6 +413,7 @@ class AppliedItem:
             return None
         # No step fits, but the playbook itself has caused that. Only `--strict` stops the host then.
         if not matching and self._checks.may_differ():
+            # The item runs unchecked, but a forced replacement, as for `--replace`, must still be made.
             forced_replacements = (step for step in steps if step.replacement and step.replacement.forced)
             return next((replace(step, calls=()) for step in forced_replacements), None)
         if not steps:
@@ -415,7 +423,8 @@ class AppliedItem:
             raise contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
         step = matching[0]
         if step.address != self._item.task.address or "[]" in step.address:
-            # The item of an outer loop has another key than in the plan, or none. So this may be a later pass.
+            # An include's loop item has another key than in the plan, or none (`[]`). So this may be a later pass of
+            # that loop, which an earlier pass has affected. Prefer an unsettled step, which allows for that.
             step = next((each for each in matching if not each.settled), step)
         if step.keywords.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None

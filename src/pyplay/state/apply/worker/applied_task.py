@@ -59,7 +59,11 @@ if TYPE_CHECKING:
 
 
 class AppliedTask(TaskHooks):
-    """A task in an apply. `action_run` runs the tasks of an `action_trigger`; None turns lifecycle rules off."""
+    """A task in an apply. `action_run` runs the tasks of an `action_trigger`; None turns lifecycle rules off.
+
+    `upcoming` lists the host's later tasks in a rolling play. It is set when a read has just changed. Those tasks are
+    then checked before this one runs, so that a host which must stop does so before it is drained (`later_stops`).
+    """
 
     def __init__(
         self,
@@ -114,6 +118,7 @@ class AppliedTask(TaskHooks):
             return self._checks.watch.added_to(result, self._ledger_view)
 
     def _watching_sources(self) -> AbstractContextManager[None]:
+        """Return a context that notices if the task reads a rewritten file, or a lookup with a new result."""
         options = self._checks.options
         return self._checks.exemption.watching_sources(
             strict=options.strict, writes_here=bool(options.task_log), may_lack_files=options.may_lack_files
@@ -124,9 +129,10 @@ class AppliedTask(TaskHooks):
     def skipped(self) -> TaskResult | None:
         """Return the result of a task that `when` skips, if the plan has skipped it, too.
 
-        Otherwise return None. The task then continues with `evaluate_loop`, which reports the difference.
+        This is a shortcut. If it returns None, the task takes the full path through `evaluate_loop`, which reports any
+        difference from the plan.
         """
-        if self._upcoming:
+        if self._upcoming:  # only `evaluate_loop` checks the later tasks
             return None
         with self._watching_sources():
             result = self._recorder.skipped()
@@ -140,7 +146,7 @@ class AppliedTask(TaskHooks):
         return None if deviates else self._mark_if_exempt(result)
 
     async def evaluate_loop(self, proceed: Callable[[], Awaitable[Loop | None]]) -> Loop | None:
-        """Return the task's loop. If the task deviates from the plan, fail it and stop its host instead."""
+        """Return the task's loop. If this task or an upcoming one deviates from the plan, stop the host instead."""
         run = self._run
         loop = await proceed()
         self._checks.watch.is_parallel = loop is not None and min(loop.parallel, len(loop.items)) > 1
@@ -173,7 +179,7 @@ class AppliedTask(TaskHooks):
     # -- 2. its items --------------------------------------------------------------------------------------------
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
-        """Apply `item`. If the loop is over a changed read, its conditions get the loop item as it was just read."""
+        """Apply `item`. If it comes from a volatile value, its `when` sees the new value instead of the plan's."""
         recorder = self._recorder.recorder_of(item)
         item.overrides = self._deviations.fresh_variables(recorder.position) if self._deviations else None
         rules = ItemRules(recorder, self._action_run, replaces=True) if self._action_run else None
@@ -182,7 +188,11 @@ class AppliedTask(TaskHooks):
     # -- 3. its result -------------------------------------------------------------------------------------------
 
     def _halt_if_objected(self, result: TaskResult) -> TaskResult:
-        """Stop the host if a value that the task must not use has decided `result`, as by skipping the task."""
+        """Return `result`, or one that stops the host if the task has read a value that it must not rely on.
+
+        For example, its `when` reads a variable of a host that the apply stopped before setting it. The task may then
+        have been skipped wrongly. A `debug` is exempt, since it only prints.
+        """
         lines = self._checks.objections(is_verified=self._has_step_for(result))
         if result.halts or not lines or traits_of(self._run.task.resolved_action).name == "debug":
             return result
@@ -199,14 +209,18 @@ class AppliedTask(TaskHooks):
         )
 
     def _has_step_for(self, result: TaskResult) -> bool:
-        """Whether a planned step has shown if a lookup's new result makes a difference to the task."""
+        """Whether the task was compared with one planned step: it contacts its host, ran, and has no loop.
+
+        Only that comparison shows whether a lookup's new result has made a difference to the task.
+        """
         return contacts_host(self._run.task) and not (result.skipped or result.looped)
 
     def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
         """If the task was not checked, add a step that says so. Tasks that use its variables are then exempt, too."""
         checks = self._checks
+        # A lookup gave the task another result than in the plan, and no step has shown that this is harmless.
         if checks.exemption.new_result and not self._has_step_for(result):
-            checks.may_differ()  # this grants the exemption, unless the apply is strict
+            checks.may_differ()  # called for its side effect: it grants the exemption, except under `--strict`
         if not checks.exemption.granted:
             return result
         mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)
@@ -242,7 +256,14 @@ class AppliedTask(TaskHooks):
             planned = self._projected(whole_result.planned, looped=looped)
             for name, value in finished.register_vars.items():
                 if (fresh[name], planned[name]) != (value, value):
-                    yield Versions("set_facts", name, value, fresh[name], planned[name], whole_result.reads)
+                    yield Versions(
+                        "set_facts",
+                        name,
+                        stored=value,
+                        fresh=fresh[name],
+                        planned=planned[name],
+                        reads=whole_result.reads,
+                    )
 
     def _projected(self, result: Result, *, looped: bool) -> dict[str, Any]:
         """Return the variables that the task's `register` mapping derives from `result`."""

@@ -82,6 +82,7 @@ class ApplyMode(RunMode):
 
     @cached_property
     def _lost_by_skipped_hosts(self) -> Mapping[str, frozenset[str]]:
+        """By host that `--skip-unchanged` skips, the variables that it lacks because its tasks do not run."""
         return {name: host.skipped.lost for name, host in self._plan.hosts.items() if host.skipped}
 
     @cached_property
@@ -132,15 +133,17 @@ class ApplyMode(RunMode):
             return ComparisonRun(TaskRun(context, task, host), comparison, self._comparison_terms)
         if host in self._plan.hosts and self._plan.hosts[host].skips(task.address):
             return skipped_task(context, task, host, self._approvals)
+        # `holding` is set in a rollback. It makes idle hosts skip their work.
         if self.ledger_view and self.ledger_view.holding:
             task = self.ledger_view.holding.task_for(context, task, host, contacts_host=contacts_host(task))
         exemption = self._exemption_of(task, host)
-        if task.attempt is not None and not exemption.granted:  # no earlier attempt has reached this task
+        # In a retried block, a task that no earlier attempt has reached runs for the first time, so it is checked.
+        if task.attempt is not None and not exemption.granted:
             task = replace(task, attempt=replace(task.attempt, is_repeated=False))
         return self._checked(TaskRun(context, task, host, gate), exemption)
 
     def _exemption_of(self, task: Task, host: str) -> PlanExemption:
-        """Return what may exempt `task` from the plan. Under `strict`, reading a variable does not."""
+        """Return the object that decides whether `task` runs unchecked. Under `strict`, no variable exempts it."""
         if (work := self._unchecked_rounds.get((host, task.id))) is None:
             return PlanExemption()
         return PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)

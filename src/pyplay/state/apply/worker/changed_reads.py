@@ -196,7 +196,10 @@ class ReadTracker:
         return watched(base, lambda scope, name, _raw: self._names.setdefault((host_of(scope), name)))
 
     def reads(self, *, volatile: bool = True) -> list[ChangedRead]:
-        """Return the changed reads that set the variables used so far. Unless `volatile`, omit the purely volatile."""
+        """Return the changed reads behind the variables used so far.
+
+        Unless `volatile` is set, omit the reads in which only volatile values, such as the time, have changed.
+        """
         reads: list[ChangedRead] = []
         hosts = dict.fromkeys(host for host, _ in self._names)
         for host in hosts:
@@ -213,7 +216,11 @@ def is_only_volatile(read: ChangedRead) -> bool:
 
 
 def relevant(reads: Sequence[ChangedRead], source: str) -> Sequence[ChangedRead]:
-    """Return `reads` with only the differences whose key the text `source` mentions, if it mentions any."""
+    """Narrow `reads` to the differences whose key occurs in `source`, the text of a task's templates.
+
+    For `when: found.stat.exists`, a change of `exists` is kept, and one of `mtime` dropped. If `source` mentions none
+    of the keys, all `reads` are returned.
+    """
     words = {_last_key(word).removesuffix("_lines") for word in re.findall(r"\w+", source)}
     narrowed: list[ChangedRead] = []
     for read in reads:

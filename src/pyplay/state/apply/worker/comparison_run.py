@@ -110,7 +110,7 @@ class ComparisonRun:
 
     async def run(self) -> TaskResult:
         """If an earlier round found mismatches, stop the host. Otherwise compare it with the plan."""
-        if self._work.found:
+        if self._work.found:  # the lines of the mismatches
             return replace(await self._run.finish(halting_result(self._work.found)), halts=True, ignored=False)
         for login in await self._logins():
             try:
@@ -119,6 +119,7 @@ class ComparisonRun:
                 self._unprobed.add(login.machine)
         await self._check_identities()
         await self._confirm_answers()
+        # A rebuilt machine differs in everything, so its single resources are not listed.
         differing = self._rebuilt_machines() or self._mismatches.values()
         mismatches = (*differing, *await self._compare_devices(), *await self._compare_pushes())
         result = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
@@ -141,7 +142,7 @@ class ComparisonRun:
 
     @property
     def _planned_identities(self) -> Mapping[str, JsonObject]:
-        """The identities that a saved plan has for the machines of this round. Any controller may apply it."""
+        """The identities in a saved plan of this round's machines, except the controller, which may be any."""
         basis = self._terms.plan.ledger
         if basis is None or not self._terms.is_saved:
             return {}
@@ -164,18 +165,21 @@ class ComparisonRun:
         """
         for step in self._terms.plan.hosts[self._host].steps:
             machine = step.scope or self._host
+            # `guessed`: the plan assumed that an earlier task, which it did not run, writes nothing.
             may_be_affected = step.guessed or may_follow_other_hosts(step)
-            # A step with resources is compared through those, and not by its answer.
+            # Only a step without resources is compared by its module's result. `_compare` handles the others.
             has_comparable_answer = step.settled and step.rests_on_answer
             if not (may_be_affected and has_comparable_answer) or configures_device(step):
                 continue
             if self._terms.approvals.is_confirmed(self._host, step):
                 continue
+            # `--no-refresh` omits the steps that change nothing, but still repeats the reads, which have an `answer`.
             is_skipped = self._terms.no_refresh and step.answer is None
             if is_skipped or machine not in self._work.machines or machine in self._unprobed:
                 continue
             try:
                 remote = self._remote_of(step, self._task_of(step).environment)
+                # Repeat the read in check mode, unless the plan ran it for real.
                 remote = self._context.remote(replace(remote.request, check_mode=not step.ran))
                 call = call_of(step, step.arguments or {}, self._context, cast("TaskRemote", remote))
                 answer = add_standard_keys(await action_of(step.action)(call))
@@ -282,7 +286,11 @@ class ComparisonRun:
         return not planned or (planned.get("binding") != MIXED and is_reached(planned, machine_identity))
 
     async def _compare(self, login: _Login) -> None:
-        """Note how the observations of `login` differ from what is there now."""
+        """Note how the observations of `login` differ from what is there now.
+
+        Steps that still match, and that other hosts may affect, are confirmed in `approvals`, so that a later
+        difference counts as the apply's own work.
+        """
         machine, remote, observations = login
         # A resource with an `endpoint` is on a server or in a cloud, where only its own module can read it.
         on_machine = [observation for observation in observations if not observation.resource.endpoint]
@@ -325,6 +333,7 @@ class ComparisonRun:
         step, call, planned = observation
         current = None if planned.endpoint else by_name.get(planned.id)
         differences = observation.differences_from(current) if current else []
+        # The planned call can be repeated only if it manages the resource, has worked, and its login is known.
         can_probe = planned.change is not Change.READ and not call.failed and step.route
         needs_probe = current is None or (not differences and observation.is_undecided_by(current))
         if not (needs_probe and can_probe):
@@ -335,6 +344,7 @@ class ComparisonRun:
         return current, observation.differences_from_probe(current) if current else []
 
     def _may_be_done_by_other_host(self, step: Step) -> bool:
+        """Whether the apply's work on another host may have made the change of `step` already, as by replication."""
         return step.follows_other_hosts and self._work.has_begun and not self._terms.strict
 
     async def _mismatch(self, remote: TaskRemote, observation: Observation, lines: list[str]) -> Mismatch:
@@ -351,7 +361,9 @@ class ComparisonRun:
     async def _probe_again(self, observation: Observation) -> Mapping[ResourceId, Resource]:
         """Repeat the planned call in check mode, and return its resources. There are none if it fails."""
         args = dict(observation.call.args)
-        if SENT_FILES in args:  # without them, a local module would read the checkout instead of the plan's files
+        # The call sent project files to its module. Repeated here, it would read the checkout, and not the plan's
+        # copies.
+        if SENT_FILES in args:
             return {}
         environment = self._task_of(observation.step).environment
         if ENVIRONMENT in args:

@@ -115,7 +115,8 @@ class DeviationCheck:
     def find(self, loop: Sequence[Variables], is_hidden: Callable[[], bool]) -> Deviation | None:
         """Return how the task differs from the plan, or None. `loop` holds the variables of each of its items.
 
-        If `is_hidden` returns true, the lines show no values. It is called late, when the task's reads are known.
+        If `is_hidden` returns true, the lines show no values. It is called late, when the task's reads are known. This
+        also stores what `fresh_variables` and `versions` return later.
         """
         fresh_loop = self._loop_in(View.FRESH, loop)
         self._fresh_loop = fresh_loop if len(fresh_loop) == len(loop) and fresh_loop != loop else ()
@@ -129,7 +130,7 @@ class DeviationCheck:
             self._items_in(View.FRESH, self._fresh_loop or loop)
         if self._is_undecided(WHOLE_TASK):
             return None
-        # The real loop may have kept its length only because it gets the plan's volatile values.
+        # A loop over a volatile value still gets the plan's items. It deviates if it would now have another length.
         if len(loop) == len(planned) and len(fresh_loop) != len(planned):
             return Deviation([_resized(len(planned), len(fresh_loop))], by_condition=True)
         mask = None if is_hidden() else self._base.environment.secrets.mask
@@ -163,7 +164,7 @@ class DeviationCheck:
             fresh_value = fresh.get(name, value)
             planned_value = planned.get(name, value)
             if is_as_checked and (fresh_value, planned_value) != (value, value):
-                yield Versions("set_facts", name, value, fresh_value, planned_value, causes)
+                yield Versions("set_facts", name, stored=value, fresh=fresh_value, planned=planned_value, reads=causes)
 
     # -- evaluating the task with one `View` ---------------------------------------------------------------------
 
@@ -215,7 +216,7 @@ class DeviationCheck:
         if contacts_host(task):
             needs_args = has_loop(task) or self._is_ahead
         else:
-            needs_args = self._traits.name != "fail"
+            needs_args = self._traits.name != "fail"  # the message of `fail` may differ
         args: ModuleOptions = {}
         if needs_args:
             rendered = self._evaluate(view, position, lambda: render_arguments(task, templar, self._names))
@@ -232,7 +233,7 @@ class DeviationCheck:
             if deviation := self._compare_items(position, old, new, mask):
                 prefix = f"item {position + 1}: " if has_loop(self._task) else ""
                 return deviation._replace(lines=resized + [prefix + line for line in deviation.lines])
-            if old.continues is False:
+            if old.continues is False:  # `break_when` ended the planned loop here
                 return None
         surplus = (*planned[len(now) :], *now[len(planned) :])
         runs_surplus_item = any(item.false_condition is None for item in surplus)
@@ -279,7 +280,11 @@ class DeviationCheck:
 
     @cached_property
     def _significant_reads(self) -> list[ChangedRead]:
-        """The changed reads behind the task, without volatile values and the results of tasks that manage something."""
+        """The changed reads behind the task that count as a real difference.
+
+        Volatile values do not count. Neither does the result of a task that manages a resource, since the plan got that
+        in check mode.
+        """
         return [read for read in self._tracker.reads(volatile=False) if read.only_reads]
 
     def _is_other_item(self, planned: Mapping[str, Any], now: Mapping[str, Any]) -> bool:

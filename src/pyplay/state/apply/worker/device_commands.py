@@ -68,7 +68,7 @@ def _has_prediction(step: Step) -> bool:
 
 
 def _is_shown_as_work(step: Step) -> bool:
-    """Whether the plan has told its reader that `step` may send more than reads."""
+    """Whether the plan's text lists `step` as work, so that its reader expects it to send more than reads."""
     is_omitted = step.harmless or step.is_only_counted
     return not is_omitted and step.verdict not in (Verdict.NONE, Verdict.READ, Verdict.FAILURE)
 
@@ -98,7 +98,8 @@ class DeviceCheck:
         self.steps: Sequence[Step] = ()
         self._device: Device | None = None  # set by `act`; None if the host is no network device
         self._is_compared = False  # whether a call of the item has been probed again
-        self.has_failed_probe = False  # so the call was never made, as after a wrong password
+        # Set if the probe before the call has failed or has found other commands. The call was then never made.
+        self.has_failed_probe = False
 
     async def act(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action, and let it send only the planned commands. Raises HaltError if it tries to send others."""
@@ -107,12 +108,17 @@ class DeviceCheck:
         device = cast("Device | None", await cast("TaskRemote", call.remote).device())
         self._device = device
         predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]
+        # There are four cases:
+        # - The plan shows no work: the session is restricted to reads.
+        # - It has the requests of a dry run: the session is restricted to those.
+        # - It has only the commands that the module reports: `call` compares them, and the session is unrestricted.
+        # - It lists the task as work, but without commands: only the file in `src` can be compared.
         is_read = not predictions and not any(map(_is_shown_as_work, self.steps))
-        # The plan has listed the task as work, but without its commands. Only its `src` can be compared.
-        if device is not None and not predictions and not is_read:
+        is_work_without_commands = not predictions and not is_read
+        has_requests = any(REQUESTS in prediction for prediction in predictions)
+        if device is not None and is_work_without_commands:
             await self._recorder.item.context.evaluator.run(self._check_source, call)
-        # The session can be restricted only to reads, or to the requests that the plan has recorded.
-        if device is None or not (is_read or any(REQUESTS in prediction for prediction in predictions)):
+        if device is None or not (is_read or has_requests):
             return await proceed(call)
         device.allow_only(
             [request for prediction in predictions for request in prediction[REQUESTS]],
@@ -147,7 +153,7 @@ class DeviceCheck:
         """Make a module call, unless it would send other commands than planned. Raises HaltError then."""
         has_prediction = len(self.steps) == 1 and _has_prediction(self.steps[0])
         if self._device is not None and has_prediction and not self._is_compared:
-            self._is_compared = True  # a retry finds the device changed by the first attempt
+            self._is_compared = True  # only once: a retry finds what the first attempt has changed
             self.has_failed_probe = True  # stays set if `_compare` raises
             await self._compare(self.steps[0], self._device, call)
         self.has_failed_probe = False
@@ -178,21 +184,29 @@ async def _probe(module: str, args: ModuleOptions, context: TaskContext, request
 
 
 def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: bool) -> list[str]:
-    """Return how `diffs` differ from those of `step`. Without `is_exact`, earlier tasks may have done some of it."""
+    """Return how the new probe's `diffs` differ from those of `step`, or [] if the task may run.
+
+    Without `is_exact`, the task may send only some of its planned commands, since earlier tasks may have done the rest.
+    """
     planned = _prediction(step.diffs)
     now = _prediction(diffs)
+    # The plan's dry run saw all requests, but the new one did not, so its list cannot be compared as a whole. If even
+    # its first request differs, the code below shows that difference instead. A plan without DOUBT has had no dry run;
+    # the default True keeps it from counting as complete, and its missing REQUESTS from being read.
     has_become_incomplete = now.get(DOUBT) and not planned.get(DOUBT, True)
     if has_become_incomplete and now[REQUESTS][:1] == planned[REQUESTS][:1]:
         return [f"'{step.name}' can no longer be compared with the plan: {now[DOUBT]}"]
-    # A plan that has no requests of a dry run shows the commands that the module reports in check mode.
+    # Compare the requests of the dry run. If the plan had none, or one that gave up before its first request, it has
+    # shown the commands that the module reports in check mode, so compare those.
     has_requests = REQUESTS in planned and (planned[REQUESTS] or not planned[DOUBT])
     key = REQUESTS if has_requests else COMMANDS
     old = planned[key]
     new = now.get(key, [])
-    # The plan has warned that more may follow the requests that it shows.
+    # The plan has warned that more requests may follow its list, so the new list need only begin with it.
     if has_requests and planned[DOUBT] and new[: len(old)] == old:
         return []
-    # Resource modules iterate over sets, whose order differs from one process to the next.
+    # Resource modules iterate over sets, whose order differs from one process to the next. So if the device is in the
+    # same state, the same words in another order count as the same commands.
     has_same_state = DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE)
     is_same = old == new or (has_same_state and _words(old) == _words(new))
     if is_same or (not is_exact and _are_among(new, old, in_any_order=DEVICE_STATE in now)):
@@ -217,13 +231,16 @@ def _describe_commands(step: Step, old: Sequence[str], new: Sequence[str], mask:
 
 
 def _has_planned_effect(planned: Diffs, now: Diffs, *, is_exact: bool) -> bool:
-    """Whether the planned requests still do what was shown. A NETCONF edit or a PUT replaces whatever it finds."""
+    """Whether the requests, though as planned, still make only the changes that the plan showed.
+
+    That needs its own check, because a NETCONF edit or an HTTP PUT replaces whatever it finds on the device.
+    """
     old_prediction = _prediction(planned)
     new_prediction = _prediction(now)
     if not new_prediction.get(REQUESTS):
         return True
-    # `prepared` is Ansible's key for a diff that is already text.
-    if "prepared" in new_prediction and "prepared" not in old_prediction:  # the plan has shown no change
+    # `prepared` is Ansible's key for a diff that is already text. The prediction has one if there is a change to show.
+    if "prepared" in new_prediction and "prepared" not in old_prediction:  # the plan showed none
         return False
     if is_exact and REPLACED in old_prediction:
         return old_prediction[REPLACED] == new_prediction.get(REPLACED)
@@ -249,7 +266,7 @@ def _changed_lines(diffs: Diffs) -> Counter[str]:
 
 
 def _are_among(commands: Sequence[str], planned: Sequence[str], *, in_any_order: bool) -> bool:
-    """Whether all `commands` are among the `planned` ones. `shutdown` is another command for each interface."""
+    """Whether all `commands` are among the `planned` ones, each in the same section, such as the same interface."""
     remaining = _with_sections(planned)
     if in_any_order:
         return Counter(_with_sections(commands)) <= Counter(remaining)

@@ -77,6 +77,7 @@ class IntentWriter:
                 ledger_view, self._recorder, replace(step, address=self._item.task.address, key=key, calls=bound)
             )
 
+        # `is_ahead`: look-ahead has started this item before the host's earlier tasks have ended.
         if is_ahead() and _only_writes_content(planned):
             # Leave the write to look-ahead, which does it before it sends the call.
             cast("CallPosition", self._item.gate).preparation = partial(announce, planned)
@@ -111,9 +112,10 @@ class IntentWriter:
 
 
 def _only_writes_content(planned: Call) -> bool:
-    """Whether the call only gives files a known, new content, which shows after a crash that it was made.
+    """Whether the call only gives files a known, new content, so that after a crash the files show if it was made.
 
-    A validator may take any time, and the calls behind it would meanwhile have intents.
+    A call with `validate` does not count. Its validator may take long, and the calls that wait behind it would have
+    intents all that time, although they have not begun.
     """
     if planned.args.get("validate"):
         return False
@@ -146,8 +148,9 @@ async def _probe(context: TaskContext, call: RemoteCall) -> Finding | None:
 
 
 def _announce(ledger_view: LedgerView, recorder: ItemRecorder, step: Step) -> Awaitable[None]:
-    """Write the intents of `step`, a task's predicted changes, unless its machine may not be the recorded one.
+    """Write the intents of `step`, a task's predicted changes. The returned awaitable ends when they are on disk.
 
+    This first records the step's machine, if that is new. A machine that may not be the recorded one gets no intents.
     Raises LedgerError.
     """
     host = str.__str__(recorder.item.host)

@@ -48,7 +48,8 @@ class LaterTasks:
         self._checked.clear()
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return the `rounds` of `task`, which may change something. A host with a changed read gets its own."""
+        """Return the `rounds` of `task`. A host with a newly changed read gets its own, which lists its later tasks."""
+        # The store has `VERSIONS` only after some read has given another result than in the plan.
         if not self._may_drain or VERSIONS not in self._store.used:
             return rounds
         split: list[Round] = []
@@ -64,6 +65,7 @@ class LaterTasks:
         return split
 
     def _has_new_difference(self, host: str) -> bool:
+        """Whether a variable of `host` has come to differ from the plan since the last call. Remembers them all."""
         keys = {each.key for each in self._store.versions(host) if not all(map(is_only_volatile, each.reads))}
         is_new = not keys <= self._checked[host]
         self._checked[host] = keys

@@ -67,9 +67,10 @@ class Observation(NamedTuple):
         return resource_name(self.resource.id.kind, self.resource.id.without_digest)
 
     def is_undecided_by(self, current: Resource) -> bool:
-        """Whether only the module can tell if the task still has the planned work, now that it finds `current`.
+        """Whether the attributes in `current` do not show if the task still has its planned work, so a probe must.
 
-        For example, a task that appends a group ignores the user's other groups, but not that one.
+        For example, a task appends a user to a group, and the user's groups have changed since the plan. Only the
+        module knows whether that concerns the task's own group.
         """
         is_predicted = self.step.settled and self.resource.change is not Change.READ
         return is_predicted and self.resource.id.kind != "path" and current.before != self.resource.before
@@ -105,7 +106,10 @@ def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation
 
 
 def _is_comparable(step: Step, resource: Resource) -> bool:
-    """Whether `resource` must be as the plan saw it. Of reads, only a `creates` or `removes` without wildcards must."""
+    """Whether `resource` must still be as the plan saw it.
+
+    A resource that the task only reads need not, except for the path in a `creates` or `removes` without wildcards.
+    """
     if resource.change is Change.READ:
         only_tests_existence = (resource.before or {}).keys() == {_EXISTS}
         path = resource.id.identity
@@ -144,9 +148,10 @@ def planned_contents_of(resource: Resource, planned_at: float) -> Mapping[str, A
 
 
 def may_follow_other_hosts(step: Step) -> bool:
-    """Whether work on another host may give `step` any other result: it is a read, or has a third-party module.
+    """Whether the apply's work on another host may give `step` any other result than planned.
 
-    A built-in change, such as that of a file, may only turn out to be made already.
+    That is possible for a read, and for a third-party module. A built-in change, such as that of a file, can only turn
+    out to be made already.
     """
     return step.follows_other_hosts and (step.answer is not None or traits_of(step.action).is_third_party)
 

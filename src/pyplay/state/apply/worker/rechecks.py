@@ -45,14 +45,14 @@ class _PlayCalls(NamedTuple):
 
 
 class PlannedCalls:
-    """The calls that `approvals` expects to do nothing."""
+    """Lists, by host and play, the calls that the plan expects to change nothing."""
 
     def __init__(self, approvals: Approvals) -> None:
         self._approvals = approvals
         self._by_host: dict[str, _PlayCalls] = {}  # of the latest play
 
     def in_play(self, host: str, play: str) -> _PlayCalls:
-        """Return those of `host` in the play with this address."""
+        """Return those calls of `host` in the play with this address. None marks a step that may outdate answers."""
         if host in self._by_host and self._by_host[host].play == play:
             return self._by_host[host]
         calls: list[ExpectedCall | None] = []
@@ -80,7 +80,10 @@ class Recheck:
         self._finding: Finding | None = None
 
     async def __call__(self) -> Finding | None:
-        """Return the call's finding, if an early answer shows the resources as planned. A rollback calls twice."""
+        """Return the call's finding, if an early answer shows the resources as planned. Otherwise return None.
+
+        Only the first use checks. A rollback asks twice, and then gets the same finding.
+        """
         step, self._step = self._step, None
         if step is not None and self._planned_calls is not None and await self._is_possible(step):
             planned = self._planned_calls.in_play(self._item.host, self._item.play.address)
@@ -93,7 +96,7 @@ class Recheck:
         if not _may_be_rechecked(step) or self._call.args != step.calls[0].args:
             return False
         if uses_result(self._item.task) and not traits_of(self._call.name).exact_check:
-            return False  # a real call may return other keys
+            return False  # the result is used, and check mode may return other keys
         return await may_read_ahead(self._item, self._call)
 
     async def _finding_from(self, read_ahead: ReadAhead, step: Step) -> Finding | None:
@@ -109,6 +112,7 @@ class Recheck:
             finding = await examine(remote, name, args, _RECHECK, **options)
         except _NoEarlyAnswerError:
             return None
+        # `unsure`: the real call would first change something that the answer depends on, such as package lists.
         is_as_planned = not finding.unsure and _states_of(finding.resources) == _states_of(step.resources)
         return finding if is_as_planned else None
 
@@ -123,7 +127,7 @@ def _may_be_rechecked(step: Step) -> bool:
 
 
 def _may_outdate_answers(step: Step) -> bool:
-    """Whether the answers that are read before `step` will probably be discarded."""
+    """Whether `step` probably changes something, so that answers which were read before it would be discarded."""
     if step.is_uncertain:
         return step.verdict is Verdict.UNDECIDED and not step.is_expected_idle
     return not (traits_of(step.action).reads or (step.verdict is Verdict.NONE and traits_of(step.action).exact_check))

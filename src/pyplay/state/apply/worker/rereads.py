@@ -121,7 +121,11 @@ class Reread:
     volatile_facts: frozenset[str] = frozenset()  # those that have changed by themselves since the plan
 
     def after_work(self) -> Reread:
-        """Return the reread of facts in an apply that uses its own time, so that even volatile values are new."""
+        """Return a copy in which arguments get the new volatile values, too.
+
+        This is for facts in an apply that uses its own time instead of the plan's. `volatile_facts` notes the facts
+        that differ only in such values, so that they do not stop the host.
+        """
         planned, stored = _facts_in(self.planned), _facts_in(self.stored)
         volatile_facts = frozenset(name for name in stored if stored[name] == planned.get(name))
         return replace(self, stored=self.fresh, volatile_facts=volatile_facts)
@@ -196,7 +200,7 @@ def registered_versions(name: str, stored: dict[str, Any], rereads: Mapping[int,
         reread = rereads[0]
         fresh = reread.replacing(stored, reread.fresh)
         planned = reread.replacing(stored, reread.planned)
-        return Versions("set_facts", name, stored, fresh, planned, (reread.of_result(name),))
+        return Versions("set_facts", name, stored, fresh=fresh, planned=planned, reads=(reread.of_result(name),))
 
     def loop_result(result_of: Callable[[Reread], Mapping[str, Any]]) -> Result:
         items = list(stored["results"])
@@ -210,4 +214,4 @@ def registered_versions(name: str, stored: dict[str, Any], rereads: Mapping[int,
     reads = tuple(each.of_result(f"{name}.results[{position}]") for position, each in rereads.items())
     fresh = loop_result(lambda each: each.fresh)
     planned = loop_result(lambda each: each.planned)
-    return Versions("set_facts", name, stored, fresh, planned, reads)
+    return Versions("set_facts", name, stored, fresh=fresh, planned=planned, reads=reads)

@@ -44,7 +44,7 @@ class StoppedHosts:
         self._departed = tuple(host for host in contradicted if host in self._play_hosts)
 
     def result_received(self, result: TaskResult, *, is_contradiction: bool) -> None:
-        """Note the variables that `result` sets, and whether it stops its host."""
+        """Note the variables that `result` sets. If its host has stopped, work out again which ones it lacks."""
         host = result.host
         if not result.halts:
             add_set_variables(self._set, result)
@@ -95,6 +95,7 @@ class LostReads:
         return watched(base, self._note_read) if self._lost or self._unset else base
 
     def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
+        """If the read of `name` in `scope` is one that a stopped or skipped host affects, keep a message about it."""
         owner = host_of(scope)
         if name in PLAY_HOSTS and self._departed:
             self._list_line = (
@@ -109,9 +110,10 @@ class LostReads:
             self._variable_line = f"the task reads `{name}` of {owner}, which is skipped; use --no-skip-unchanged"
 
     def objections(self, *, is_compared: bool = True) -> list[str]:
-        """Return why the task must not continue, if it must not.
+        """Return why the task must not continue, or [].
 
-        A shorter list of hosts is no objection if the task `is_compared` in full, since that finds any consequence.
+        A list such as `ansible_play_hosts` that lacks a stopped host is no objection if the task `is_compared` in full
+        with the plan, since that comparison finds any consequence.
         """
         lines = [self._variable_line] if is_compared else [self._variable_line, self._list_line]
         return [line for line in lines if line]

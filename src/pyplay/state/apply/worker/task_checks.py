@@ -63,7 +63,10 @@ class ApplyOptions:
 
 
 def compared_plan(plan: Plan, options: ApplyOptions) -> Plan:
-    """Return what hosts are compared with first. A skipped host may have changed since the plan was saved."""
+    """Return the plan that hosts are compared with before their first task.
+
+    For a saved plan, that includes the steps of skipped hosts, since those hosts may have changed in the meantime.
+    """
     return plan.in_full if options.is_saved else plan
 
 
@@ -125,16 +128,18 @@ class TaskChecks:
         return self.exemption.granted
 
     def _is_caused_by_playbook(self) -> bool:
-        if self.exemption.new_result:
+        if self.exemption.new_result:  # a lookup has given the task another result than in the plan
             return True
         return self.tracker is not None and are_caused_by_playbook(
             self.tracker.reads(volatile=False), source_of(self.run.task)
         )
 
     def objections(self, *, is_compared: bool = True, is_verified: bool = True) -> list[str]:
-        """Return why the task must not continue, whatever it would do. See `LostReads.objections`.
+        """Return why the task must not continue, whatever it would do, or [].
 
-        Under `strict`, a lookup may have a new result only if the plan has all that the task does with it.
+        It may have read a variable that a stopped host lacks, or a *disputed* file. Under `strict`, a lookup's new
+        result is an objection too, unless the comparison would show its consequences. That needs a task whose step is
+        not undecided (`is_compared`), and whose outcome is checked against that step (`is_verified`).
         """
         lines = self.lost_reads.objections(is_compared=is_compared) + self.exemption.disputes()
         is_fully_checked = is_compared and is_verified

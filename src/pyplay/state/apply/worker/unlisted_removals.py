@@ -59,7 +59,7 @@ class UnlistedRemovals:
         remote = item.context.remote(recorder.probe_request())
         probe = await examine(remote, call.name, call.args, Terms(), blobs=call.options.get("blobs"))
         may_change = probe.result.get("changed") or probe.result.get("skipped")  # skipped: it has no check mode
-        if may_change and may_destroy(call.args) and not probe.resources:
+        if may_change and may_destroy(call.args) and not probe.resources:  # it names no resources to check
             return "the task may remove something that the plan did not list"
         for resource in filter(destruction_of, probe.resources):
             if _key(recorder, resource) not in self._listed_for(item.host) and not self._is_new(recorder, resource):
@@ -75,6 +75,7 @@ class UnlistedRemovals:
         return any(is_known(args) and not differences(args, to_stored(item.arguments or {})) for args in listed)
 
     def _listed_for(self, host: str) -> set[Key]:
+        """Return the resources of `host` whose removal the plan shows, in a step or in a preview."""
         if host not in self._listed:
             self._listed[host] = {
                 key_of(host, step, resource)

@@ -54,7 +54,7 @@ class UnplannedTasks:
                 self._prefixes[name] = prefixes
         # By host, the variables that unchecked tasks have set.
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
-        self._in_hostvars = frozenset[str]()  # those of all hosts, prefixed with `IN_HOSTVARS`
+        self._in_hostvars = frozenset[str]()  # the variables of all those hosts, prefixed with `IN_HOSTVARS`
         self._hosts = tuple(plan.hosts)
         self._attempted: set[tuple[str, str]] = set()  # by host and address, the tasks that a retried block has run
 
@@ -66,7 +66,8 @@ class UnplannedTasks:
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Split `rounds`, so that each host with unchecked tasks gets its own `UncheckedRound`."""
-        # `attempt` is set for the tasks of a retried block. Adding no variables still makes the hosts tracked.
+        # `attempt` is set for the tasks of a retried block. Adding no variables still makes the hosts tracked, so that
+        # `_split` asks whether the task is a repetition.
         if task.attempt is not None and task.attempt.is_repeated:
             self.add_variables([host for work in rounds for host in work.hosts], ())
         if not self._prefixes:
@@ -86,6 +87,7 @@ class UnplannedTasks:
                 yield UncheckedRound(task.id, (host,), work.position, self._is_unplanned(task, host), variables)
 
     def _is_unplanned(self, task: Task, host: str) -> bool:
+        """Whether `task` is missing from the plan of `host`: a retried block repeats it, or it has a known prefix."""
         if task.attempt is not None and task.attempt.is_repeated and (host, task.address) in self._attempted:
             return True
         prefixes = tuple(self._prefixes.get(host, ()))
@@ -170,6 +172,7 @@ def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
             yield name
             if layer == "facts":  # the other ways to read a fact
                 yield from (f"ansible_{name}", "ansible_facts")
+    # A `public` role and a change of the inventory both set variables whose names are not known here.
     exposes_role_variables = result.includes and read_boolean(task.args.get("public", False)) is not False
     if exposes_role_variables or result.add_hosts or result.add_groups:
         yield ANY_VARIABLE
@@ -184,6 +187,7 @@ def _frames_at(task: Task, state: HostState) -> tuple[Frame, ...]:
 
 
 def _frames_in(block: Block, task: Task) -> tuple[Frame, ...]:
+    """Return the frames that lead from `block` down to `task`, or () if `block` does not contain it."""
     for phase in Phase.TASKS, Phase.RESCUE, Phase.ALWAYS:
         for place, item in enumerate(Frame(block, phase).items, 1):
             inner = _frames_in(item, task) if isinstance(item, Block) else ()
