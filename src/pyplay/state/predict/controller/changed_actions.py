@@ -31,8 +31,9 @@ if TYPE_CHECKING:
     from pyplay.state.predict.controller.guards import Guards
     from pyplay.state.recording.controller.applied_actions import AppliedActions
 
-# An action is the same as one in the last apply if these fields are, in this order. So a task may be renamed or
-# edited. The addresses of unnamed tasks shift when one of them is deleted, so the arguments come before the address.
+# How an action is matched with one of the last apply: each set of fields is tried in turn on what is still unmatched.
+# So a task may be renamed or edited. The addresses of unnamed tasks shift when one of them is deleted, so the `digest`
+# of the arguments comes before the address.
 _MATCHES: tuple[Callable[[Action], object], ...] = (
     attrgetter("delegate", "address", "digest"),
     attrgetter("delegate", "digest"),
@@ -87,7 +88,8 @@ class ChangedActions:
         guard = self._guards.by_host[host].get(address)
         if guard and (guard.reads_own_name or guard.reads_play_hosts):
             return True
-        # Otherwise the configuration must skip it on another host. A command whose `creates` exists has a step.
+        # Otherwise the configuration must skip it on another host, which then has no step for it. A command whose
+        # `creates` exists does have a step.
         for name, other in self._plan.hosts.items():
             guard = self._guards.by_host[name].get(address)
             is_decided_by_configuration = guard is not None and not guard.reads_state
@@ -108,6 +110,7 @@ class ChangedActions:
                 step for step in host.steps if is_action(step) or self._recorded_address(step.address) in addresses
             )
             for action in _unmatched(recorded[name], self._applied.actions_of(steps)):
+                # A command with `creates` or `removes` (`is_one_time`) is meant to stop running.
                 if not action.is_one_time and action.address not in moved_addresses and self._is_dropped(name, action):
                     yield DroppedAction(action.name, name, action.delegate)
 
@@ -127,7 +130,8 @@ class ChangedActions:
             return play not in self._plan.undecided_plays and not self._is_partial
         address = stable_address(task.address)
         guard = self._guards.by_host[host].get(address)
-        # It is not dropped if the plan has not reached it, if its work is done, or if it may still run.
+        # It is not dropped if the plan has not reached it (no guard), if the host's state decides (its work is then
+        # done), or if an option such as `--tags` may exclude it. Nor is it if it may still run.
         if guard is None or guard.reads_state or restricting_option(self._project):
             return False
         if any(step.is_uncertain and stable_address(step.address) == address for step in self._plan.hosts[host].steps):

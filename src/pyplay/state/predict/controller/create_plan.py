@@ -92,7 +92,7 @@ def make_plan(
 
     A rollback passes `holding`, which says which hosts and resources it must leave as they are.
     """
-    # Report errors in users' resource declarations before any host is contacted.
+    # The result is not needed. The call raises for a broken resource declaration before any host is contacted.
     own_declarations(project.all_directories)
     check_options(project)
     request = project.request
@@ -132,12 +132,13 @@ def _run_planning(
     trace: Trace | None = None,
     standing: StandingSteps | None = None,
     outside_calls: OutsideCalls | None = None,
-    observing: Callable[[Observer], Observer] = lambda observer: observer,
+    wrap_observer: Callable[[Observer], Observer] = lambda observer: observer,
 ) -> Plan:
     """Run the playbooks in planning mode. `handlers` are those that earlier runs left pending, by host.
 
-    `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `outside_calls` gets
-    the results of calls that may have side effects, or else has them already. `observing` wraps the observer.
+    `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated. `standing` marks the steps
+    that are as in the last apply. `outside_calls` collects the results of calls that may have side effects; the plan of
+    an earlier revision reuses them instead. `wrap_observer` may add observers around the planner.
     """
     builder = PlanBuilder()
     outside_calls = outside_calls or OutsideCalls()
@@ -158,7 +159,7 @@ def _run_planning(
             playbooks,
             project.caller.zygote,
             mode=partial(plan_mode, file.name, view, only_shown=only_shown, earlier_results=outside_calls.earlier),
-            observer=observing(pending),
+            observer=wrap_observer(pending),
             observing=tracker.observing if tracker else nullcontext,
         )
         if exit_code == INTERRUPTED:
@@ -176,7 +177,10 @@ def _run_planning(
 
 
 def _is_only_shown(project: Project, view: LedgerView | None) -> bool:
-    """Whether the steps can omit the data for the ledger. `--skip-unchanged` needs those even if nothing is applied."""
+    """Whether the plan is only displayed, so that its steps can omit the data for the ledger.
+
+    `--skip-unchanged`, which sets `notes_variable_reads`, needs those data even if nothing is applied.
+    """
     return project.request.only_shown and not (view and view.notes_variable_reads)
 
 
@@ -230,14 +234,15 @@ class _LedgerPlanning:
         requested = self._request_replacements()
         self._note_new_workspace()
 
-        # The trace is the evidence for orphans. A rollback relies on its records, so it plans no earlier revision.
+        # The trace records what the plan evaluates, as evidence for orphans. To settle a doubt, it may plan an earlier
+        # revision. A rollback (`holding`) relies on the ledger's records instead.
         trace = Trace(project, None if self._view.holding else partial(self._plan_revision, checkout.root))
         applied = StepSignatures(ledger, stack)
         plan, standing = self._probe_hosts(playbooks, applied, trace)
 
         contacted = self._machines.machines
         replaced, void = self._replaced_machines()
-        # On these machines, the last apply says nothing about what is routine.
+        # On these machines, no step is *standing*: the last apply says nothing about what is routine there.
         not_comparable = applied.rebuilt_hosts(contacted).union(void, standing.reversals.broken_hosts())
         plan = without_standing(plan, not_comparable)
         plan = self._compared_with_last_apply(plan, standing.guards)
@@ -284,12 +289,16 @@ class _LedgerPlanning:
     def _probe_hosts(
         self, playbooks: Sequence[LoadedPlaybook], applied: StepSignatures, trace: Trace
     ) -> tuple[Plan, StandingSteps]:
-        """Run the playbooks with the pending work of earlier runs. Return the plan, and what has marked its steps."""
+        """Run the playbooks with the pending work of earlier runs.
+
+        Return the plan, and the `StandingSteps` that has compared its steps with the last apply.
+        """
         project, ledger = self._project, self._ledger
         handlers, other_work = _pending_work(project, ledger, self._stack)
         if holding := self._view.holding:  # the work of other hosts stays pending
             handlers = {host: work for host, work in handlers.items() if host in holding.roles.affected}
             other_work = {host: work for host, work in other_work.items() if host in holding.roles.affected}
+        # The tasks whose last change has yet to be loaded, as by a reload command, must report a change again.
         self._view.loads = loads_among(other_work)
         # Signatures tell which steps are standing. They are of no use if there is no earlier apply to compare with, and
         # the plan is `only_shown`, that is, neither saved nor applied.
@@ -305,17 +314,18 @@ class _LedgerPlanning:
             trace=needed_trace,
             standing=standing,
             outside_calls=self._outside_calls,
-            observing=partial(self._observing, standing.guards),
+            wrap_observer=partial(self._wrap_observer, standing.guards),
         )
         if holders := running_elsewhere(ledger, plan.hosts):
             project.warn(busy_warning(holders, "that command is still running, so this plan may become stale"))
         pending = {host: other_work[host] for host in plan.hosts if host in other_work}
+        # Work on a service is no longer pending if the service has stopped, or has a unit file again.
         ended = ended_units(project, ledger, pending)
         remaining = {host: tuple(work for work in pending[host] if work not in ended) for host in pending}
         return replace(plan, pending_work=remaining), standing
 
-    def _observing(self, guards: Guards, observer: Observer) -> Observer:
-        """Wrap `observer` for a rollback, or for `--skip-unchanged`."""
+    def _wrap_observer(self, guards: Guards, observer: Observer) -> Observer:
+        """Return `observer`, wrapped for a rollback, or for `--skip-unchanged`. The latter sets `_dependencies`."""
         if self._view.holding:
             return WithoutHosts(observer, self._view.holding.roles.omitted)
         if self._view.notes_variable_reads:
@@ -344,9 +354,9 @@ class _LedgerPlanning:
         return with_revision(self._project, root, name, hosts, make_plan)
 
     def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
-        """Return the hosts that are certain to be another machine than the ledger describes, and all that may be.
+        """Return the hosts that are certainly another machine than the ledger describes, and all that may be.
 
-        `--prune` removes nothing from the latter, which the plan stores as `Basis.void`.
+        `--prune` removes nothing from the latter, which the plan stores as `Basis.void`. This also warns of them.
         """
         contacted, recorded = self._machines.machines, MACHINE.read_all(self._ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}

@@ -93,6 +93,7 @@ def _run_in_child[T](
 def _is_current(revision: Revision, options: dict[str, Any]) -> bool:
     """Whether the checkout and `options` are those of `revision`, with no new file where the revision looked."""
     records = revision.snapshot.all_records()
+    # The snapshot lists the paths that the revision found missing, and the directories that it listed.
     absent = (path for path, status in records_of(records, STAT) if isinstance(status, Failure))
     listings = ((path, names) for path, names in records_of(records, LISTING) if not isinstance(names, Failure))
     with suppress(OSError):

@@ -60,7 +60,7 @@ class EarlyLogins(ForwardingObserver):
                 self._first_task = task
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Request the next logins, once one has worked."""
+        """Once the first task has worked on one host, log in to as many later hosts as there are free forks."""
         super().result_received(iterator, task, result)
         if self._batch is None or task is not self._first_task or result.failed or result.unreachable:
             return

@@ -75,13 +75,15 @@ class Guards:
         self.by_host: defaultdict[str, dict[str, Guard]] = defaultdict(dict)
         self._changed_hosts = set(pending_hosts)  # the hosts on which a resource has changed so far
         self._pending_hosts = pending_hosts
-        # By observed variable, the hosts on which a change may affect it. `ansible_local` comes from `facts.d`.
+        # By observed variable, the hosts on which a change of this plan may affect it. The fact `ansible_local` counts
+        # as observed from the start, because it comes from the host's `facts.d`.
         self._observed: dict[str, set[str]] = {"local": set()}
         self._includes: defaultdict[str, dict[str, Guard]] = defaultdict(dict)  # by host and stable address
 
     def guard_of(self, task: Task, result: TaskResult) -> Guard:
         """Return the guard of `task` on the host of `result`."""
         reads = reads_of(result)
+        # For a loop or an include, the reads that select its items or resources count like those of its conditions.
         deciding = [read for _, read in reads.conditions]
         if task.loop is not None or task.kind in INCLUDES:
             deciding += reads.deciding
@@ -110,7 +112,8 @@ class Guards:
             if derived.reads_state:  # even if it is skipped, since its variables then keep their defaults
                 self._observe(task, result, {*names_set_by(result), *task.args}, is_affected=derived.follows_change)
         elif task.register or not (traits.gathers_facts or traits.is_include_vars):
-            # The plan knows the result of a settled read, so no earlier change affects it.
+            # The task sets observed variables. The plan knows the result of a settled read, so an earlier change cannot
+            # affect it. It can affect that of an unsettled step, or of a command that counts as no change (`harmless`).
             may_differ = host in self._changed_hosts and any(not step.settled or step.harmless for step in steps)
             is_affected = may_differ or host in self._pending_hosts or any(step.is_new for step in steps)
             names = {str(task.register)} if traits.gathers_facts else names_set_by(result)

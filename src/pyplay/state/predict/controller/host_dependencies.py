@@ -80,7 +80,7 @@ class HostTasks:
 
 
 class HostDependencies(ForwardingObserver):
-    """Collects the `hosts` and their `needs`. `observer` keeps `guards` up to date."""
+    """Collects, by host, how its tasks would be skipped (`hosts`), and which hosts need others to run (`needs`)."""
 
     _batch: Batch
 
@@ -130,22 +130,25 @@ class HostDependencies(ForwardingObserver):
         return super().defers_task(iterator, task, host, error)
 
     def _note_undecided(self, task: Task, host: str) -> None:
+        """Mark an undecided task as shared if it acts for the whole batch, as `run_once` and `meta: end_play` do."""
         if task.run_once or str(task.args.get("_raw_params")).strip() in BATCH_ACTIONS:
             self.hosts[host].shared[task.address] = SharedTask(self._batch_hosts, str(task.label), is_separable=False)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Find out how `task` would be treated if the host of `result` were skipped."""
-        is_guarded = iterator.state(result.host).guarded
+        is_guarded = iterator.state(result.host).guarded  # its block has a `rescue`
         super().result_received(iterator, task, result)
         host = result.host
         host_tasks = self.hosts[host]
         steps = steps_of(result)
         traits = traits_of(task.resolved_action)
         sources = self._lost_sources(task, result)
+        # The step's expectation uses a present value that another host's run may change, so this host must run too.
         if sources and any(step.outlook.assumed and not step.standing for step in steps):
             self.needs.append(Dependency(sources, host, f"its task '{task.label}' uses a result of another host"))
 
-        # A handler, a `rescue` or the task that reverses a change would be skipped with the rest of the host.
+        # A shared task cannot run alone if it leads to a handler, a `rescue` or a task that reverses its change,
+        # because those would be skipped with the rest of the host.
         leads_to_more = is_guarded or bool(task.notify) or any(step.verdict is Verdict.CHANGE for step in steps)
         is_separable = not (sources or leads_to_more or any(step.is_uncertain for step in steps))
         is_once = bool(task.run_once) or traits.once_per_batch

@@ -79,6 +79,7 @@ class PlanBuilder:
         self._steps[host].append(self._deduplicated(step))
 
     def _add_first_work(self, machine: str, host: str, step: Step) -> None:
+        """Record `step` as the first work on `machine`. Mark the same task of the other such host as following it."""
         for other_host, address in self._first_work.values():
             if address == step.address:  # both hosts run this task, so either may come first in the apply
                 self._steps[other_host] = [
@@ -176,13 +177,15 @@ class PlanBuilder:
 
 
 def _may_affect_others(step: Step) -> bool:
+    """Whether `step` is expected to change something, or may, so that other machines could notice it."""
     return (step.counts_as_work or step.may_write) and not step.is_expected_idle
 
 
 def _after_other_hosts(step: Step, *, is_used: bool) -> Step:
-    """Return `step`, marked if it is a read whose result `is_used`, a change, or the call of a third-party module.
+    """Return `step` with `follows_other_hosts` set, if work on another machine may affect it.
 
-    Other steps describe only their own machine.
+    That holds for a read whose result `is_used`, a change, and a third-party module. Other steps describe only their
+    own machine.
     """
     if step.verdict is Verdict.FAILURE:
         return step

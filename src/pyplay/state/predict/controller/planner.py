@@ -117,7 +117,11 @@ class Planner(Observer):
         return unknown is not None
 
     def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
-        """Leave a task undecided if a keyword needs an unknown value, or if a run may not reach it."""
+        """Whether the apply may not hit `error`. If so, `task` gets an undecided step instead of failing.
+
+        That is so if a keyword needs an unknown value, if an earlier task may provide a missing file or role, or if the
+        run may not reach the task.
+        """
         unknown = find_causing_unknown(error)
         if unknown is not None:
             uncertainty = Uncertainty(unknown.reason, unknown.decided_by)
@@ -181,7 +185,7 @@ class Planner(Observer):
             self._uncertainties.add_rest(None if ends_all_hosts else host, uncertainty)
         verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
         step = _controller_step(task, verdict, uncertainty.reason, harmless=bool(meta))
-        if uncertainty.expected is False:
+        if uncertainty.expected is False:  # the task is not reached if the host stays as it is now
             step = replace(step, outlook=Outlook(expected=Expectation.SKIPPED))
         self._builder.add(host, step)
 
@@ -225,7 +229,8 @@ class Planner(Observer):
         # fix, such as an undefined name.
         if result.retried:
             iterator.give_up((host,))
-        # The task may fail in the apply, so the plan must show its `rescue` section, too.
+        # The task may fail in the apply, so the plan must show its `rescue` section, too. `MAY_NOT_CHANGE` is a key of
+        # every result that is partly unknown.
         may_fail = MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))
         if state.guarded and may_fail:
             iterator.commit(host, self._uncertainties.with_rescues(state))
@@ -270,7 +275,7 @@ class Planner(Observer):
             self._builder.add(host, _controller_step(task, Verdict.FAILURE, reason))
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
-        """Record whether `handlers` certainly run."""
+        """Record whether `handlers` are certain to run. They are not if the task may turn out to change nothing."""
         uncertainty = None
         if result.result.get(MAY_NOT_CHANGE):
             reason = f"whether '{result.name or result.action}' changes something"

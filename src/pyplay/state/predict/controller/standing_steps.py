@@ -73,7 +73,10 @@ class StandingSteps:
         self._shared: dict[str, _Origin] = {}  # the variables that a task sets for other hosts, as with `run_once`
 
     def steps_of(self, task: Task, result: TaskResult) -> list[Step]:
-        """Return the steps of `result` with their signatures, and with the standing ones marked."""
+        """Return the steps of `result` with their signatures, and with the standing ones marked.
+
+        This also records the task's guard, variables and includes for later steps, so call it once for each result.
+        """
         host = self._hosts[result.host]
         guard = self.guards.guard_of(task, result)
         signatures = result.attachments.signatures if result.attachments else ()
@@ -132,7 +135,11 @@ class StandingSteps:
         return replace(step, standing=is_standing)
 
     def _is_routine(self, host: str, step: Step, guard: Guard) -> bool:
-        """Whether `step` would run on a converged host too, as far as the plan can tell."""
+        """Whether `step` would run on a converged host too, as far as the plan can tell.
+
+        If the host's state decides whether it runs, it is not routine after a change in this plan that may affect that
+        state. Otherwise, if it is expected to run, earlier applies must have repeated it.
+        """
         if not guard.reads_state or step.is_expected_idle:
             return True
         if guard.follows_change:
@@ -141,7 +148,10 @@ class StandingSteps:
         return not is_expected_to_run or self._applied.was_repeated(host, step)
 
     def _is_as_before(self, name: str, step: Step) -> bool:
-        """Whether the last apply has run `step` in the same order, or has skipped it and nothing says it runs now."""
+        """Whether the last apply has run `step` in the same order, or has skipped it and nothing says it runs now.
+
+        This advances the host's `position`, so call it in the order of the steps.
+        """
         host = self._hosts[name]
         position = self._applied.position(name, step)
         if position is not None:
@@ -150,7 +160,8 @@ class StandingSteps:
             return is_in_order
         if step.verdict is Verdict.ACTION or step.outlook.expected is Expectation.RUNS:
             return False
-        if step.outlook.expected is None and host.has_new_step:  # that may change what a command tells its condition
+        # It is unknown whether the step runs, and an earlier new step may change the output that its condition tests.
+        if step.outlook.expected is None and host.has_new_step:
             return False
         return self._applied.was_skipped(name, step)
 

@@ -60,8 +60,9 @@ class Uncertainties:
 
     def add_rest(self, host: str | None, uncertainty: Uncertainty) -> None:
         """Mark the rest of the play as uncertain for `host`, or for all hosts, after a task that may end it."""
-        first = self._rest.get(host, replace(uncertainty, expected=True))  # the earliest reason stays
-        is_expected_to_continue = uncertainty.expected is False  # the task that would end the play is not expected
+        # The earliest reason stays. The rest is expected to run only while no such task is expected to end the play.
+        first = self._rest.get(host, replace(uncertainty, expected=True))
+        is_expected_to_continue = uncertainty.expected is False
         self._rest[host] = first if is_expected_to_continue else replace(first, expected=None)
 
     def add_include(self, host: str, state: HostState, uncertainty: Uncertainty) -> None:

@@ -44,14 +44,16 @@ def without_unchanged(
     if plan.undecided_plays:  # any host may get further tasks
         return plan
     planned = {name for name, _ in planned_hosts(plan)}
-    idle = planned.difference(basis.void, plan.unreached, _hosts_with_work(plan))
-    # Why each idle host must run all the same. Each check looks only at the hosts that have no reason yet.
-    reasons = dict.fromkeys(idle - _applied_hosts(project, ledger, basis.stack), "the last run was no successful apply")
-    reasons |= _undecided_tasks(plan, idle - reasons.keys())
-    reasons |= _unrecorded_tasks(ledger, plan, basis, sorted(idle - reasons.keys()))
-    unchanged = idle - reasons.keys()
+    # The hosts without work. `void` are those that may be another machine than the ledger describes.
+    candidates = planned.difference(basis.void, plan.unreached, _hosts_with_work(plan))
+    # Why a candidate must run all the same. Each check looks only at the hosts that have no reason yet.
+    not_applied = candidates - _applied_hosts(project, ledger, basis.stack)
+    reasons = dict.fromkeys(not_applied, "the last run was no successful apply")
+    reasons |= _undecided_tasks(plan, candidates - reasons.keys())
+    reasons |= _unrecorded_tasks(ledger, plan, basis, sorted(candidates - reasons.keys()))
+    unchanged = candidates - reasons.keys()
     reasons |= _needed_hosts(planned - unchanged, unchanged, dependencies)
-    skipped = idle - reasons.keys()
+    skipped = candidates - reasons.keys()
     running = planned - skipped
     hosts = {name: _skipped(plan.hosts[name], dependencies.hosts[name], running) for name in skipped}
     plan = replace(plan, hosts={**plan.hosts, **hosts})
@@ -89,6 +91,7 @@ def _hosts_with_work(plan: Plan) -> Iterator[str]:
 
 
 def _is_work(step: Step) -> bool:
+    """Whether `step` keeps its host from being skipped: it is expected to do something new, or cannot be checked."""
     if step.replacement or step.open_ended or step.on_device:
         return True
     return step.is_new and not step.is_expected_idle
@@ -142,6 +145,7 @@ def _needed_hosts(running: set[str], unchanged: Collection[str], dependencies: H
 def _skipped(host: HostPlan, tasks: HostTasks, running: set[str]) -> HostPlan:
     """Return the plan of the skipped `host`, with only the steps that it runs for the `running` hosts."""
     shared = frozenset(address for address, share in tasks.shared.items() if not running.isdisjoint(share.dependents))
+    # The apply stops a host that reads one of these variables, since the plan saw no other host read it.
     unread = () if ALL_NAMES in tasks.read_by_others else tasks.ever_lost - tasks.read_by_others
     skipped = Skipped(
         steps=host.steps, shared=shared, replayed=frozenset(tasks.replayed), lost=frozenset(map(str.__str__, unread))

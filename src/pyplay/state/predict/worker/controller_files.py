@@ -25,14 +25,19 @@ if TYPE_CHECKING:
     from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 LISTED_WRITES = "listed writes on the controller"
-"""The name of the forecast that holds the controller's paths which the plan lists as changing.
+"""The name of a forecast that stands for no machine. It holds the controller's paths that the plan shows as changing.
 
-It has the mark UNSEEN after a task that acts on the controller only after a failure.
+The controller's own forecast also has the paths that merely may change. This one gets the mark UNSEEN after a task that
+acts on the controller only after a failure, as in a `rescue`.
 """
 
 
 class Writer(NamedTuple):
-    """An earlier task that may change what was read, and how far the present value can still be trusted."""
+    """An earlier task that may change what was read, and how far the present value can still be trusted.
+
+    `flaw` is NONE if the task merely may write the file, REPLACED if the plan lists a change to it, and OUTDATED if the
+    plan lists a change to some file, which a program may or may not read.
+    """
 
     task: str
     flaw: Flaw
@@ -82,6 +87,7 @@ class ControllerFiles:
         return _writer(self.listed_writer_of(paths), possible)
 
     def _task_writing_anywhere(self) -> str:
+        """Return a task whose writes are not known: a command (OPAQUE), or one that the plan did not run (UNSEEN)."""
         return self._possible.task_with_mark(OPAQUE, UNSEEN) or self._listed.task_with_mark(UNSEEN)
 
     def listed_writer_of(self, paths: Collection[str]) -> str:
@@ -89,10 +95,11 @@ class ControllerFiles:
         return _task_writing(self._listed, paths)
 
     def writer_of_sources(self, paths: Collection[str], *, has_failed: bool = False) -> Writer | None:
-        """Like `writer_of`, for files of the playbook itself, which are assumed to stay unless a change is listed.
+        """Like `writer_of`, for files of the playbook itself. Return None if a task merely may write them.
 
-        Otherwise one command would leave every later include and template unknown. See `observations`. If the
-        read `has_failed` for lack of a file, nothing is assumed, since that command is probably there to make it.
+        Otherwise one command would leave every later include and template unknown. The plan then records that it has
+        assumed the files to stay as they are. If the read `has_failed` for lack of a file, nothing is assumed, since
+        that command is probably there to create it.
         """
         writer = self.writer_of(paths)
         if writer is not None and writer.flaw is Flaw.NONE and not (has_failed and _lacks_a_file(paths)):

@@ -1,4 +1,9 @@
-"""Add what a planned task will change, or may, to the forecast against which later tasks are planned."""
+"""Add what a planned task will change, or may, to the forecasts against which later tasks are planned.
+
+Besides each machine's forecast, there are two that only hold paths. `LISTED_WRITES` has the controller's files that the
+plan shows as changing, so that a later `copy` does not show their old content. `unlisted_files_of(machine)` has the
+places where a task may leave files that no plan can name.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +59,8 @@ class Effects:
             # Some changes, such as installing a package, may alter anything else on the machine.
             marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
             self.forecasts.add(self.machine, Effect(task=step.name, resources=changing, marks=marks))
-            if any(resource.endpoint for resource in changing):  # an object in a cloud may be a new host
+            # A new cloud resource may be a host that a later play uses.
+            if any(resource.endpoint for resource in changing):
                 self.mark(CONTROLLER, PROVISIONS)
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
             # No resource tells what the step changes, as with a command.
@@ -64,6 +70,7 @@ class Effects:
         """Add the paths that the reads of `step` write, such as apt's package lists. Return whether there are any."""
         paths = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
         if paths:
+            # UNSEEN tells later tasks that a task which counts as no change, and did not run, may yet write.
             is_unseen = traits.never_changed(self.task) and not step.counts_as_work
             marks = (REFRESHED, UNSEEN) if is_unseen else (REFRESHED,)
             self.forecasts.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
@@ -81,11 +88,11 @@ class Effects:
             self.mark(CONTROLLER, PROVISIONS)
 
     def add_listed(self, step: Step, args: ModuleOptions) -> None:
-        """Note which files of the controller the finished `step` is listed as changing. See `controller_files`."""
+        """Add the controller's files that the plan shows `step` as changing to the forecast `LISTED_WRITES`."""
         download = self._download(args)
         if download is None and self.machine != CONTROLLER:
             return
-        if step.verdict is Verdict.CONTINGENT:
+        if step.verdict is Verdict.CONTINGENT:  # it runs only after a failure, so its writes are merely possible
             self.mark(LISTED_WRITES, UNSEEN)
             return
         paths = download.paths if download else self._listed_paths(step, args)
@@ -93,7 +100,7 @@ class Effects:
             self.forecasts.add(LISTED_WRITES, Effect(task=step.name, paths=paths))
 
     def add_unlisted_files(self, step: Step, args: ModuleOptions) -> None:
-        """Note where `step` may leave files that it does not name: in a new home, or at a third-party module's path."""
+        """Note where `step` may leave files that it cannot name: in a new home, or at a third-party module's path."""
         made = [each for each in step.resources if each.implied and each.change is Change.CREATE]
         paths = [path for each in made for path in each.writes if path.endswith("/")]
         if traits_of(self.task.resolved_action).is_third_party and not step.managed:
@@ -121,9 +128,11 @@ class Effects:
         dest = known.get("dest")
         if not isinstance(dest, str):
             return Effect(task=self.task.label, marks=(OPAQUE,))
+        # Without `flat`, `fetch` stores the file below a directory named after the host.
         if name == "fetch" and "flat" not in args:
             dest += f"/{self.host}"
         elif name == "fetch" and read_boolean(known.get("flat")) and dest.endswith("/"):
             dest += str(known.get("src", "")).rpartition("/")[2]
         tree = os.path.normpath(os.path.join(self.basedir, inputs.expanduser(dest)))  # noqa: PTH118  # plain text
+        # A trailing `/` means the path and all below it, so this covers `dest` as a file and as a directory.
         return Effect(task=self.task.label, paths=(tree + "/",))

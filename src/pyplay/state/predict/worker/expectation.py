@@ -61,16 +61,22 @@ class ItemExpectation:
     # -- the step ------------------------------------------------------------------------------------------------
 
     async def completed_step(self, cause: str) -> Step:
-        """Return the step with its expectation and preview. `cause` is the task that has unsettled its probe."""
-        assumptions = Assumptions()  # supplies present values, and notes which it has used or `refused` as flawed
+        """Return the step with its expectation and preview, and add its expected changes to the forecast.
+
+        `cause` is the earlier task that may make the answer of the item's probe wrong, or "".
+        """
+        # 1. Find the expectation. `Assumptions` supplies present values, but refuses those that a planned change
+        # affects (OUTDATED), or whose file it rewrites (REPLACED). It notes what it has used and refused.
+        assumptions = Assumptions()
         self._outcomes = await self._reevaluation.outcomes(assumptions)
-        shown = self._outcomes
+        shown = self._outcomes  # the outcomes that the preview is made from
         is_outdated = not assumptions.refused.isdisjoint((Flaw.OUTDATED, Flaw.REPLACED))
         step = replace(self._step, outlook=Outlook(expected=self._expectation(), is_outdated=is_outdated))
+        # 2. Choose the preview. `is_expected_idle`: the step is expected to be skipped, or to change nothing.
         may_change = not (step.is_expected_idle or step.harmless)
         if may_change and Flaw.OUTDATED in assumptions.refused:
-            # The item reads a value that an earlier task is expected to change. The expectation was made without that
-            # value, which might wrongly hide the step. But a preview that uses it is better than none.
+            # The expectation had to do without an OUTDATED value, which might wrongly hide the step. But a preview that
+            # uses the value is better than none, so evaluate again with it. A REPLACED value is never shown.
             assumptions = Assumptions(Flaw.OUTDATED)
             with_outdated = await self._reevaluation.outcomes(assumptions)
             if with_outdated and any(each.preview.changes is not False for each in with_outdated):
@@ -83,6 +89,7 @@ class ItemExpectation:
             step = _with_previews(step, [each.preview for each in shown or ()])
         if shown is None and self._task.args.get("state") == "absent":  # the plan shows no arguments that say so
             step = replace(step, reason=f"{step.reason}; the task removes every item in its loop at apply time")
+        # 3. Add what the plan's text says about the step.
         may_run_and_write = step.is_uncertain and (step.may_write or not step.harmless)
         outlook = replace(
             step.outlook,
@@ -151,7 +158,10 @@ class ItemExpectation:
     # -- what later tasks see; call these after `completed_step` -------------------------------------------------
 
     def result(self, predicted: Unknown) -> Present | None:
-        """Return the present value of the item's result, of which `predicted` is certain."""
+        """Return the present value of the item's result, or None if the items of its loop are unknown.
+
+        `predicted` is the result that later tasks get: an `Unknown` with only those keys that are certain.
+        """
         if self._outcomes is None:
             return None
         results = [
@@ -185,7 +195,7 @@ class ItemExpectation:
         if not all(each.runs and name in facts_of(each.preview) for each in running):
             return None
         last = running[-1].preview  # it overwrites what the earlier items have set
-        if self._probe.has_changing_source():
+        if self._probe.has_changing_source():  # an earlier task rewrites the file that `include_vars` has read
             return Present(facts_of(last)[name], Flaw.REPLACED)
         flaw = Flaw.OUTDATED if last.is_outdated or last.changes else Flaw.NONE
         return Present(facts_of(last)[name], flaw)
@@ -202,6 +212,7 @@ def _declared(outcomes: Sequence[Outcome]) -> tuple[ResourceId, ...]:
     if not all(each.runs and each.preview.resources for each in running):
         return ()
     declared = tuple(resource.id for each in running for resource in each.preview.resources)
+    # The kind "module" is a placeholder for a third-party module that names no resources.
     return () if any(resource.kind == "module" for resource in declared) else declared
 
 

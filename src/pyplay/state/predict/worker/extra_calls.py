@@ -52,12 +52,16 @@ _OMITTED_OPTIONS = ("owner", "group", "validate")  # an earlier task may create 
 
 
 def can_ask_host(step: Step, probe: ItemProbe) -> bool:
-    """Whether the machine of `step` is known and reachable, and a call outside the item's own would be meaningful."""
+    """Whether the plan may make an extra call for `step`: its machine is known and reachable.
+
+    It may not for a task with `ignore_changes`, since an extra call would not follow that rule.
+    """
     item = probe.recorder.item
     has_unknown_delegate = item.task.delegate_to is not None and not item.outcome.delegate
     if has_unknown_delegate or step.lifecycle.get("ignore_changes"):
         return False
-    return not probe.forecast.task_with_mark(ABSENT, SILENT)  # it does not exist yet, or has not answered before
+    # ABSENT: an earlier task has yet to create the machine. SILENT: it did not answer an earlier extra call.
+    return not probe.forecast.task_with_mark(ABSENT, SILENT)
 
 
 @contextmanager
@@ -71,7 +75,7 @@ def tolerating_errors(probe: ItemProbe) -> Generator[None]:
 
 
 async def with_probes(step: Step, probe: ItemProbe) -> Step:
-    """Return `step` with its `probes`, if it manages files that the plan can name."""
+    """Return `step` with the present state of its files in `undecided.probes`, if the plan can name them."""
     item = probe.recorder.item
     if can_ask_host(step, probe) and _can_observe(item.task, item.arguments or {}):
         with tolerating_errors(probe):
@@ -114,7 +118,10 @@ async def with_revoked_access(step: Step, probe: ItemProbe) -> Step:
 
 
 async def with_readable_files(step: Step, probe: ItemProbe) -> Step:
-    """Return `step` with its `readable_files`. If no probe has told them, and its arguments have text, ask the host."""
+    """Return `step` with `readable_files`: which of its files are world-readable, so that their text may be shown.
+
+    If no probe has found that out, and the arguments contain the text of a file, this asks the host.
+    """
     args = step.arguments or step.shown.arguments or {}
     path = path_in(args)
     has_text = path.startswith("/") and not is_template(path) and not TEXT_OPTIONS.isdisjoint(args)

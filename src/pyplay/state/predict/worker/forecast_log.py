@@ -85,7 +85,8 @@ class ForecastLog:
     def add(self, machine: str, effect: Effect) -> None:
         """Send `effect` to all workers."""
         record = _record(self._key(machine), effect)
-        if inputs.view().is_remote:  # on a cluster's worker, to read it back would take a round trip for each host
+        # On a cluster's worker, note the record directly. Reading it back would cost a round trip for each host.
+        if inputs.view().is_remote:
             with self._lock:
                 self._file.append(record, is_known=True)
                 self._note(record)

@@ -89,6 +89,7 @@ class ItemDraft:
         """Whether running the task counts as no change, as for a command with `changed_when: false`."""
         if self.probe.writes_to_device:
             return False
+        # A temporary path is no longer harmless if a link in it may lead elsewhere.
         if traits.is_temporary(self.item.task, args) and self.probe.temporary_paths.may_lead_out(args):
             return False
         task = self.item.task
@@ -128,6 +129,7 @@ class ItemDraft:
         task = self.item.task
         if contacts_host(task) and not leaves_nothing(task, args, self.item.context.settings):
             self.effects.mark(self.probe.machine(), UNSEEN)
+            # `may_write` says that the step may change its host all the same. A task that only waits does not.
             if self.step and traits.never_changed(task) and task.check_mode is not True:
                 self.step = replace(self.step, may_write=not traits_of(task.resolved_action).waits)
 

@@ -168,7 +168,10 @@ class ItemProbe:
             self.forecasts.add(self.machine(), effect)
 
     def action_options(self, templar: Templar, requested: ActionOptions) -> ActionOptions:
-        """Force check mode, except for a read-only task that no change precedes."""
+        """Return the options for the probe, and set `is_read_only_run`. In a rollback, also forecast the reverts.
+
+        The probe uses check mode, except for a read-only task that no change precedes. That one really runs.
+        """
         task = self._item.task
         self._add_reverts()
         # `always_checks`: the real run uses check mode, too. `background` is set for a task with `async`.
@@ -271,7 +274,10 @@ class ItemProbe:
         return finding
 
     async def needs_no_probe(self, call: ActionCall) -> bool:
-        """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError."""
+        """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError.
+
+        For some actions this also connects to the host, or notes in the forecast that the host may be created first.
+        """
         task = call.task
         args = call.args
         # `raw` and `script` contact no host in check mode, so connect here. Otherwise later tasks would take a host
@@ -437,7 +443,7 @@ class ItemProbe:
         return tuple(current)
 
     def is_overwritten(self, resources: Iterable[Resource]) -> bool:
-        """Whether a task such as `fetch` is listed as putting unknown content into the paths of `resources`."""
+        """Whether an earlier task, such as a `fetch`, puts unknown content into the controller's `resources`."""
         if self.machine() != CONTROLLER:
             return False
         files = self.files
@@ -449,9 +455,10 @@ class ItemProbe:
     def unknown_source(self) -> Unknown | None:
         """Return an `Unknown` if only the apply can tell what the item finds at `source_paths`; otherwise None."""
         action = traits_of(self._item.task.resolved_action)
-        # A command that counts as a change, such as `make`, often builds the file that is copied.
+        # A `copy` often sends a file that an earlier command, such as `make`, builds. And the plan stores no copy of
+        # what rsync sends. In both cases a possible write counts. Other sources are assumed to stay as they are.
         may_be_built = action.sends_files and self.files.has_changes
-        is_read_from_disk = self.transfer is not None  # so the plan holds no copy, which it could assume to stay
+        is_read_from_disk = self.transfer is not None
         find_writer = self.files.writer_of if may_be_built or is_read_from_disk else self.files.writer_of_sources
         writer = find_writer(self.source_paths)
         return Unknown(f"a controller file that '{writer.task}' may change") if writer else None

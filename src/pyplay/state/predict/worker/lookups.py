@@ -91,6 +91,7 @@ def planned_result(call: Call, compute: Callable[[], Any], forecasts: ForecastLo
         _require_known_terms(call)
     files = ControllerFiles(forecasts)
     result = _result_after(files, call, partial(forecasts.outside_calls.lookup, call, compute), has_preview=has_preview)
+    # An earlier task may outdate the result, so record that the apply must make the call again.
     if files.earlier_work and is_observation(call):
         read_again(call)
     return result
@@ -102,7 +103,8 @@ def _result_after(files: ControllerFiles, call: Call, compute: Callable[[], Any]
     may_ask_changed_server = files.earlier_work and asks_outside(call)
     if not (may_read_written or may_ask_changed_server or _writes_files(call)):
         return read_plainly(call, compute)
-    is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
+    # `CURRENT` is NESTED while another lookup or plugin is being computed. That one's result is provisional, too.
+    is_for_plugin = CURRENT.get() is NESTED
     # A preview makes no call that may have side effects, so it needs the outcome of the item's own evaluation.
     earlier = _outcomes_in_task(call)
     if not (earlier and is_preview()):
@@ -114,6 +116,7 @@ def _result_after(files: ControllerFiles, call: Call, compute: Callable[[], Any]
     # `Flaw.NONE`: an earlier task may write the file, but the plan lists no change that affects it.
     if not has_preview and outcome.error is None and outcome.writer.flaw is Flaw.NONE:
         return outcome.value
+    # The present outcome is also used inside a plugin, for a connection variable, and in a preview that accepts it.
     if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.flaw)):
         return outcome.result()
     reason = f"the result of the {call.kind} '{short_name(call.name)}', which '{outcome.writer.task}' may change"
@@ -126,7 +129,11 @@ def _writes_files(call: Call) -> bool:
 
 
 def _read_fresh(call: Call, compute: Callable[[], Any]) -> Any:
-    """Like `read_plainly`, but do not rely on what a handler has recorded at an earlier flush."""
+    """Like `read_plainly`, but never return a recorded result, except in a preview.
+
+    A handler that runs at several flushes may have recorded one before an earlier task's write. The call is then
+    computed again, and the apply is told to do the same.
+    """
     fresh: list[Any] = []
 
     def compute_fresh() -> Any:
@@ -171,6 +178,7 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
         with (
             inputs.watching_paths(paths.add),
             noting_reads,
+            # A direct function is recorded as a whole, so NESTED keeps the reads inside it from being recorded.
             during(NESTED if call.effects.is_direct else CURRENT.get()),
         ):
             value = compute()
@@ -183,7 +191,7 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
             read_again(call)
             return value
         writer = files.any_writer(paths)
-    elif call.effects.reads is Reads.SOURCES:
+    elif call.effects.reads is Reads.SOURCES:  # files of the playbook itself, such as templates
         writer = files.writer_of_sources(paths, has_failed=error is not None)
     elif _writes_files(call) and paths:
         writer = _postpone_write(call, paths, files, is_for_plugin=is_for_plugin)
@@ -199,7 +207,10 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
 
 
 def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_for_plugin: bool) -> Writer | None:
-    """Make the apply repeat `call`, which creates those of `paths` that are missing. Return another writer of them."""
+    """Make the apply repeat `call`, which creates the missing ones of `paths`, and tell later tasks of those files.
+
+    Return an earlier task that may write `paths`, other than this lookup itself, or None.
+    """
     name = f"the {short_name(call.name)} lookup"
     writer = files.writer_of(paths)
     read_again(call)
@@ -260,6 +271,7 @@ def _note_event(event: str, args: tuple[Any, ...]) -> None:
     if event not in _EVENTS or (names := _OPENED_FILES.get()) is None:
         return
     frame = inspect.currentframe()
+    # The files that Python imports do not count.
     if frame and frame.f_back and frame.f_back.f_code.co_filename.startswith("<frozen importlib"):
         return
     if event in _PROGRAM_EVENTS:

@@ -113,7 +113,7 @@ class PlannedItem:
     def run(self) -> Awaitable[ItemOutcome]:
         """Plan the item, and return its outcome with its step attached."""
         ledger_view = self._recorder.ledger_view
-        trusts_ledger = ledger_view and ledger_view.trusts  # `--no-refresh`
+        trusts_ledger = ledger_view and ledger_view.trusts  # under `--no-refresh`, the ledger's records replace probes
         parts = ItemParts(
             conditions=self._conditions,
             around_item=(self._decide,),
@@ -197,7 +197,7 @@ class PlannedItem:
         """
         step = self._draft.step
         cause = self._variables.guessed_after
-        # `guessed`: the item has itself read the host after an `UNSEEN` task.
+        # `guessed`: the item has itself read the host after a task that the plan did not run (marked `UNSEEN`).
         if step and step.guessed and self._draft.answer is not None:
             cause = cause or self._probe.forecast.task_with_mark(UNSEEN)
         if not cause or result.get("skipped"):
@@ -288,7 +288,7 @@ class PlannedItem:
         return self._leave_undecided(self._conditions.uncertainty)
 
     def _defer_if_retried(self, result: Result) -> Result:
-        """Return `result`. Raises UnknownUseError if it is a failure after which its block begins again."""
+        """Return `result`, unless it is a failure in a retried block. Then raise UnknownUseError: a retry may work."""
         task = self._item.task
         if not self._variables.is_in_retried_block or not result.get("failed") or result.get("unreachable"):
             return result
@@ -378,12 +378,13 @@ class PlannedItem:
         except ActionFailed as error:
             if (unknown := find_causing_unknown(error)) is not None:
                 unknown.refuse()
-            if cause := self._variables.forecast().task_with_mark(OPEN_ENDED):  # such as an unloaded include
+            # An include that the plan could not load may provide what the action lacks.
+            if cause := self._variables.forecast().task_with_mark(OPEN_ENDED):
                 Unknown(f"software or files that '{cause}' may install or create").refuse()
             self._probe.defer_if_fixable(error)
             raise
         unknown_source = self._probe.unknown_source()
-        if unknown_source is not None:  # the file of variables may also get new ones
+        if unknown_source is not None:  # an earlier task may rewrite the file that `include_vars` has read
             self._draft.answer = answer
             self._draft.set_unknown(list(answer["ansible_facts"]), unknown_source)
             unknown_source.refuse()

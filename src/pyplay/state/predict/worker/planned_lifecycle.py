@@ -70,7 +70,7 @@ class PlannedLifecycle:
         self._triggered: Replacement | None = None  # the replacement that `replace_triggered_by` requests
 
     def around(self, parts: ItemParts) -> ItemParts:
-        """Return `parts` with the rules around them."""
+        """Return `parts` with the lifecycle rules added, and with `replace_triggered_by` evaluated first."""
         return self._rules.around(
             replace(parts, around_attempts=(self._evaluate_triggers, *parts.around_attempts)), self
         )
@@ -91,6 +91,7 @@ class PlannedLifecycle:
             stored = (to_stored(list(watch)) for watch in watches)
             self._recorder.rules[WATCHES] = [watch for watch in stored if not holds_secret(watch, secrets)]
             self._triggered = await evaluate(triggered_replacement, watches, self._task, item.host, records)
+            # A trigger that is `sure` to fire means that the resource is removed and created again.
             self._rules.is_recreated = bool(self._triggered and self._triggered.sure)
         return await proceed(attempts)
 
@@ -125,7 +126,8 @@ class PlannedLifecycle:
             removed_ids.update(replacement.resources)
 
         result = proceed(classification)
-        if removed_ids and not self._recorder.rules.get(CREATE_FIRST):  # tell later tasks what is removed
+        # Tell later tasks what is removed. Under `create_before_destroy`, that happens only after all tasks.
+        if removed_ids and not self._recorder.rules.get(CREATE_FIRST):
             entries = ledger_view.lifecycle.entries(scope).values()
             effect = effect_of_removing(self._item.task.label, removed_ids, entries)
             self._probe.forecasts.add(self._probe.machine(), effect)
@@ -168,7 +170,11 @@ class PlannedLifecycle:
         return self._conditions.uncertainty is not None
 
     def unknown_events(self, finding: Finding | None) -> Mapping[str, Unknown]:
-        """Return the events that the item may cause, or nothing if `finding`, or else its step, can be trusted."""
+        """Return the events (create, update, destroy) that the item may or may not cause.
+
+        There are none if the prediction can be trusted. That is judged by the probe's `finding`, or without one, by the
+        item's step.
+        """
         if finding is None:
             step = self._planned()
             is_known = step is None or step.settled or step.verdict is Verdict.READ

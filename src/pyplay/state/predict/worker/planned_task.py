@@ -144,6 +144,7 @@ class PlannedTask(TaskHooks):
         return planned.run()
 
     def _reach_of_next_item(self) -> Reach:
+        """Return whether the apply is certain, and whether it is expected, to get as far as the next item."""
         is_certain = self._conditions.uncertainty is None
         if self._conditions.may_break:  # `break_when` may have ended the loop
             return Reach(is_certain, expected=None)
@@ -168,7 +169,7 @@ class PlannedTask(TaskHooks):
         result = finished.result
         if task.register or finished.failed or finished.unreachable or not contacts_host(task):
             return finished
-        # A plan shows steps instead of results.
+        # Nothing reads this result, and a plan shows steps instead. So send the controller only its summary.
         return replace(finished, result={key: result[key] for key in _SUMMARY_KEYS if key in result})
 
     def _with_prediction(self, finished: TaskResult) -> TaskResult:
@@ -222,6 +223,7 @@ class PlannedTask(TaskHooks):
         for ended, (_, item_vars) in zip(self._run.outcomes, self._recorder.positions.values(), strict=False):
             if item_vars and "false_condition" in ended.result:
                 value = item_vars[item_vars["ansible_loop_var"]]
+                # `[]` is the key of an item that has none of its own.
                 key = "[]" if isinstance(value, Unknown) else loop_key(value)
                 yield digest_of(("item", value)) if key == "[]" else key
 

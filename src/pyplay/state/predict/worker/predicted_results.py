@@ -115,7 +115,8 @@ class ResultShape:
             return None if answer.get("skipped") else True  # a module without check mode is skipped
         action = traits_of(self.task.resolved_action)
         if action.is_third_party and not traits.is_harmless(self.task, args):
-            return None  # it is declared as read-only, which does not say what it reports
+            return None  # `read_only_tasks` lists it, which does not say what it reports
+        # Of the other tasks that count as no change, only `tempfile` reports one.
         return action.name == "tempfile"
 
     @property

@@ -4,8 +4,9 @@ A `template` with `when: check.rc == 0` is undecided, but the plan should still 
 
 A preview is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
 check mode, a `wait_for` tests its condition once, and the only commands that run are those that `read_only_tasks`
-allows. It sees the host without the changes of earlier tasks, except their links, and runs no lookup that may have side
-effects. A command whose result is unused is not run, and any other gets its `timeout` or `_MAX_READ_SECONDS`.
+allows. It sees the host without the changes of earlier tasks, except that the host is told of the symbolic links that
+they will create. It runs no lookup that may have side effects. A command whose result is unused is not run, and any
+other gets its `timeout` or `_MAX_READ_SECONDS`.
 
 Templates see present values only inside `Assumptions.call`. An answer may be out of date by the time the task runs:
 `find` lists a directory in which an earlier task is expected to create a file, for example. `forecast.expected` holds
@@ -93,14 +94,15 @@ class Previewer:
         task = self._task
         action = traits_of(task.resolved_action)
         with tolerating_errors(self._probe):
-            must_run = is_marked_read_only(task, templar, self._item.context.settings) or (
+            # A command does nothing in check mode, so one that only reads must really run to give an answer.
+            runs_for_real = is_marked_read_only(task, templar, self._item.context.settings) or (
                 task.check_mode is None and is_reading_command(task, args)
             )
-            if must_run or traits.is_read(task):  # such as a command that only reads, or a `stat`
+            if runs_for_real or traits.is_read(task):  # `is_read`: a module such as `stat`
                 is_needed = traits.is_read(task) or task.register or task.notify
                 answer = None
                 if runs and is_needed:
-                    answer = await self._read(templar, args, check_mode=not must_run)
+                    answer = await self._read(templar, args, check_mode=not runs_for_real)
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
             runs_with_known_args = runs and unknown_in(args) is None
@@ -108,8 +110,9 @@ class Previewer:
                 return Preview(changes=False if await self._is_done(templar, args) else None)
             if traits.always_runs(task, args) or traits.restarts(args) or traits.is_reloading_handler(task, args):
                 return Preview(changes=True)
+            # Any command that is left has `creates` or `removes`. Check mode tests that path, and runs nothing.
             if runs_with_known_args and action.is_command_or_shell and self._can_ask():
-                return await self._check(templar, args)  # it has `creates` or `removes`
+                return await self._check(templar, args)
             if self._may_check(templar, args, runs=runs):
                 return await self._check(templar, args)
         return Preview()
@@ -156,7 +159,7 @@ class Previewer:
         `--check` would, too.
         """
         action = traits_of(self._task.resolved_action)
-        runs_alone = action.fence  # like `reboot`
+        runs_alone = action.fence  # such as `reboot`
         if self._step.harmless or not action.may_manage or runs_alone or action.name in _WITHOUT_PREVIEW:
             return False
         if not self._can_ask():
@@ -168,7 +171,11 @@ class Previewer:
         return self._is_reached and as_in_check_mode.call(truth_of, templar, self._task.when, "when") is True
 
     async def _check(self, templar: Templar, args: ModuleOptions) -> Preview:
-        """Run the action in check mode. Raises what `tolerating_errors` tolerates."""
+        """Run the action in check mode, and return its preview. Raises what `tolerating_errors` tolerates.
+
+        This also updates the probe's `readable_files`, and its `unsure`. That is set if the real call would first
+        change something that the answer depends on, as `apt` does with `update_cache`.
+        """
         task = self._task
         action = traits_of(task.resolved_action)
         reported: list[Resource] = []
@@ -213,7 +220,11 @@ class Previewer:
         has_unknown_content: bool,
         is_partial: bool,
     ) -> Preview:
-        """Return the preview for a successful `answer` in check mode, whose calls have `reported` their resources."""
+        """Return the preview for a successful `answer` in check mode, whose calls have `reported` their resources.
+
+        `is_partial` means that an unknown option, such as `owner`, was omitted. "No change" is then not certain, so the
+        preview's `changes` is None (unknown) instead of False.
+        """
         task = self._task
         resources = tuple(each for each in reported if each.change is not Change.READ)
         # What a host reports counts against its quota of the controller's memory.
@@ -224,17 +235,19 @@ class Previewer:
             module = ResourceId("module", str.__str__(task.resolved_action))
             resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
         if has_unknown_content or self._probe.has_changing_source():
-            creates = any(each.change is Change.CREATE for each in resources)  # whatever the content will be
+            # A new file is a change, whatever its content.
+            creates = any(each.change is Change.CREATE for each in resources)
             resources = tuple(map(without_known_content, resources))
             return Preview(changes=True if creates else None, resources=resources, diffs=diffs)
-        # The probe of a certain step has told the forecast of its change already.
+        # Correct an undecided step for the changes of earlier items. For any other step, its own probe has done so.
         if self._step.is_uncertain:
             expected_work = self._probe.simulate(resources)
             # Earlier items change these resources first, so the item will do something else than was just reported.
             if expected_work.revised:
-                is_known = expected_work.changes or not is_partial
-                expected_changes = expected_work.changes if is_known else None
-                return Preview(changes=expected_changes, resources=expected_work.resources, diffs=diffs)
+                changes_later = expected_work.changes  # True, False, or None if unknown
+                if is_partial and not changes_later:  # the omitted option may yet cause a change
+                    changes_later = None
+                return Preview(changes=changes_later, resources=expected_work.resources, diffs=diffs)
         # "Nothing to do" may be wrong, so the preview leaves open whether the item changes something.
         if not changes and (is_partial or self._is_outdated(reported) or self._probe.may_find_upgrades(args, reported)):
             return Preview(resources=resources)

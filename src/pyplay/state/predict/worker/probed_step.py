@@ -54,6 +54,7 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, classi
     if verdict is Verdict.UNDECIDED:  # `refuse` raises an error, on which the caller leaves the item to the apply
         Unknown(f"the effect of '{cause}'; currently: {answer.get('msg')}").refuse()
     if verdict is Verdict.FAILURE:
+        # `lacks`: it fails for a resource that the host will not have.
         unknown_source = None if classification.lacks else draft.probe.unknown_source()
         if unknown_source is not None:  # its `src` may not be built yet
             Unknown(f"{unknown_source.reason}; currently: " + classification.problem.partition("\n")[0]).refuse()
@@ -117,7 +118,10 @@ def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptio
 
 
 def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
-    """Remove from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
+    """Remove from the recorded calls what cannot be known yet. Return why the step is unsettled, or "".
+
+    This also sets the probe's `unknown_content` and `expected_work`.
+    """
     probe = draft.probe
     recorder = draft.recorder
     changes_own_input = probe.unsure  # as `apt` does with `update_cache`
@@ -159,6 +163,7 @@ def _conclude_read(draft: ItemDraft, args: ModuleOptions, answer: dict[str, Any]
         names = fact_names_in(answer)
         draft.set_unknown([*names, *traits.fact_names(draft.item.task, args)], unknown.derived(defined=True))
         return {PREDICTED_RESULT_KEY: unknown}
+    # Facts include the time. If they are gathered after a possible change, the apply must use its own time.
     follows_work = gathers_facts and bool(draft.probe.forecasts.earlier_work)
     if follows_work:
         read_clock_again()

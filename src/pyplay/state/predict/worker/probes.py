@@ -67,7 +67,7 @@ def classify(
     managed = [resource for resource in resources if resource.change is not Change.READ]
     changes = any(resource.changes for resource in managed)
     cause = _task_that_affects(resources, forecast)
-    if not cause and unsure:
+    if not cause and unsure:  # the task's own first action may make the answer wrong
         cause = task.label
     if not cause and not managed:  # only its arguments tell what it depends on
         cause = interfering_task(task, args, forecast)
@@ -96,6 +96,7 @@ def classify(
         return Classification(Verdict.ACTION if answer.get("changed") else Verdict.UNDECIDED, cause)
     if answer.get("skipped") and not managed and not is_really_skipped(task, args):  # it has no check mode
         return Classification(Verdict.ACTION)
+    # No resource changes, but the task may still act, as a command does.
     acts = answer.get("changed") or is_reloading_handler(task, args)
     return Classification(Verdict.ACTION if acts else Verdict.NONE, cause)
 

@@ -93,7 +93,7 @@ class Reevaluation:
         return outcomes
 
     def _from_probe(self) -> Preview | None:
-        """Return what the item's own probe has found, unless present values or a run of the task would tell more."""
+        """Return a preview from the item's own probe, or None if present values or a real run would tell more."""
         step = self._step
         answer = self._answer
         forecast = self._probe.forecast
@@ -128,6 +128,7 @@ class Reevaluation:
         """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
         step = self._step
         expected = self._probe.forecast.expected
+        # Its resource is to be replaced, its `src` is rewritten, or a task such as `fetch` overwrites its file.
         if step.replacement or self._probe.has_changing_source() or self._probe.is_overwritten(step.resources):
             return True
         if self._probe.may_find_upgrades(self._item.arguments or {}, step.resources):
@@ -149,6 +150,7 @@ class Reevaluation:
         unknown = unknown_in(self._item.item_vars)
         if position == WHOLE_TASK:
             return list(evaluate_loop(self._task, templar).variables())
+        # The item is known, or has a present value. Otherwise the loop is evaluated again with present values.
         if unknown is None or unknown.present is not None:
             return [{}]
         with suppress(AuthorError, BlockingLookup, IndexError):  # an item such as "/srv/{{ ansible_fqdn }}"

@@ -47,7 +47,8 @@ class RemovedLines:
     def remover_of(self, arguments: object, commands: object) -> str:
         """Return an earlier task that undoes something which `arguments` declare, or "".
 
-        `commands` are what a task with these arguments would send to the device as it is now.
+        `commands` are what a task with these arguments would send to the device as it is now. The earlier task may
+        remove a declared line, set a line that the arguments negate, or shut or enable the same port.
         """
         lines = _lines(arguments)
         forecast = self._forecasts.forecast

@@ -80,13 +80,14 @@ async def signature_of(recorder: ItemRecorder, step: Step | None, remote: TaskRe
 
 
 def _sets_unknown_value(item: ItemRun, step: Step | None) -> bool:
+    """Whether the item gives later tasks a value that only the apply will know, by `set_fact` or `register`."""
     if step is None:
         return traits_of(item.task.resolved_action).is_set_fact and unknown_in(item.arguments) is not None
     return bool(item.task.register) and not step.settled and (step.verdict is Verdict.READ or step.is_uncertain)
 
 
 def _may_be_standing(item: ItemRun, step: Step) -> bool:
-    """Whether `step` may be standing: it is an action or undecided, and shows no change, removal or missing file."""
+    """Whether `step` may be *standing*: it is an action or undecided, and shows no change, removal or missing file."""
     task = item.task
     args = item.arguments or task.args
     action = traits_of(task.resolved_action)
@@ -226,6 +227,7 @@ class _NamedVariables:
             if value is MISSING:
                 self.values[name, text] = "(undefined)"
                 continue
+            # Of the facts or of a registered result, only the keys that the text names count.
             if name == "ansible_facts" or (is_map(value) and "changed" in value):
                 value = _keys_named_in(value, text)
             if unknown_in(value) is not None:

@@ -96,7 +96,8 @@ def _state_after(earlier: Resource, resource: Resource, state: _State) -> _State
             return state
         overwritten = set(earlier.after or ()) - {"type"}
         return _without(state, *overwritten)
-    # What is left writes content. For an archive, `members` has a short digest of each path in it.
+    # The earlier change writes content. That is unknown, unless it unpacks an archive whose `members` (short digests of
+    # its paths) show whether this resource is among them.
     if not earlier.members:
         return _Unknown.STATE
     if text_digest(resource.id.file)[:12] not in earlier.members:
@@ -113,7 +114,8 @@ def _state_after_edit(edit: Resource, resource: Resource, state: _State) -> _Sta
     content = (edit.before or {}).get("content")
     if content and state is not _Unknown.STATE and (state or {}).get("content") == content:
         return edit.after  # two patterns have found the same lines
-    # A pattern that finds nothing to remove or replace now may match the new text.
+    # A part's identity ends in `#` and the way in which it is found. A `replace` task ("edit:"), or one that removes
+    # lines by a pattern or text, may find nothing now, and yet match the text that the earlier edit adds.
     selector = resource.id.identity.partition("#")[2]
     searches = selector.startswith("edit:") or (resource.after is None and selector.startswith(("regexp:", "text:")))
     return _Unknown.STATE if searches and edit.after is not None else state
@@ -144,7 +146,7 @@ def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
     unknown = list(resource.unknown)
     if resource.change is Change.CREATE and resource.id.kind != "path":
         unknown = []  # the host chooses some attributes of a new resource, such as a user's id, but only once
-    # The probe has worked out the `derived` attributes from the state that it has found.
+    # The `derived` attributes follow from the state that the probe found, so they may not hold for `state`.
     for name in sorted(declared.keys() & resource.derived):
         old = state.get(name)
         new = declared[name]
@@ -161,7 +163,10 @@ def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
 
 
 def _declared_attributes(resource: Resource) -> dict[str, Any]:
-    """Return the attributes that the task declares. Of a resource that needs no change, a probe reports all."""
+    """Return the attributes that the task declares.
+
+    If a resource needs no change, its probe reports all attributes. `wanted` then says which ones the task declares.
+    """
     after = resource.after or {}
     declares_all = resource.changes or resource.wanted is None or kind_of(resource.id.kind).is_part
     names = after if declares_all else (*(resource.wanted or ()), *resource.derived)

@@ -57,6 +57,7 @@ def leave_undecided(
     action = traits_of(task.resolved_action)
     draft.try_rendering_arguments()
     args: ModuleOptions = item.arguments or {}
+    # The names that a `set_fact` sets are known, unless one is a template or hidden in `_raw_params`.
     if action.is_set_fact and not any(is_template(name) or name.startswith("_") for name in task.args):
         variables = [name for name in task.args if name != "cacheable"]
     # An include that is not loaded, or variables whose names are unknown, may change any later task.
@@ -64,7 +65,8 @@ def leave_undecided(
     affects_later_tasks = open_ended or action.regroups  # `add_host` and `group_by` change the inventory
     # `harmless`: the step counts as no change, whether or not it runs.
     harmless = not affects_later_tasks and (not contacts_host(task) or draft.is_harmless(args))
-    # An apply lets such a step only read from a device. So what may send more must be listed.
+    # An apply lets a task that counts as no change only read from a network device. So one that may send more must be
+    # listed as work.
     on_device = draft.recorder.may_reach_device() and not (harmless and _only_reads_device(task, args))
     if on_device:
         harmless = False
