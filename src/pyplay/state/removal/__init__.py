@@ -9,4 +9,7 @@ on the file then ends, and without another claim the file is an orphan:
 4. If the user then runs `pyplay undo`, `undo` decides that the file returns, and `execute` writes it.
 
 `replacements` removes a resource so that a task can create it again. Other packages import only from `api`.
+
+A `Removal` is `gone` if its host has nothing left to revert. `Orphans` holds the removals and notes that a plan, a
+destroy or an undo shows.
 """

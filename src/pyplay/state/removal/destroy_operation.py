@@ -93,7 +93,7 @@ def open_destroy(
     existing = ExistingResources(ledger, request.prune_existing)
 
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether `claim` ends. Its `prevent_destroy` stays in force if the resource is `shared` with another stack."""
+        """Whether `claim` ends. An undecryptable one stays, and so does `prevent_destroy` on a `shared` resource."""
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
         return claim.stack == stack and selection.has(entry, claim) and remover.hosts.covers(claim) and not is_protected
 
@@ -121,6 +121,7 @@ def open_destroy(
         depends_on = task_dependencies(project) if scopes else []
         for entries in map(ledger.entries, covered):
             claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
+            # The resources that another stack declares, too.
             shared = {key for key, claim in claims if claim.stack != stack and claim.present}
             ends = partial(is_ending, shared)
             candidates = reopened(entries.values(), is_requested)
@@ -140,7 +141,7 @@ def open_destroy(
 
 
 class DestroyOperation:
-    """The destroy of the `selection` of `stack`. The `decided` removals are not yet probed, and have `notes`.
+    """The destroy of the `selection` of `stack`. `decided` has its unprobed removals, and `notes` lines to show.
 
     Attributes:
         removals: The probed removals, once `confirm` or `check_plan` has approved them.
@@ -181,7 +182,7 @@ class DestroyOperation:
         return [*notes, *stack_notes(remover.project, remover.ledger, self.stack, self._decided)]
 
     def _file_notes(self, removals: Sequence[Removal]) -> Iterator[str]:
-        """Name the files that commands have created. A host may have those, but no resource to remove."""
+        """Yield notes on the files that commands have created, even for hosts that have no resource to remove."""
         remover, hosts = self.remover, {removal.claim.host for removal in removals}
         recorded = (record.host for record in read_records(remover.ledger, self.stack))
         hosts.update(
@@ -215,13 +216,14 @@ class DestroyOperation:
         return self._orphans(with_actions(with_notified_names(self._probe(diff=True))))
 
     def confirm(self, *, ask: bool) -> int | None:
-        """Show the destroy. Return None if it is to be carried out, and otherwise the exit code."""
+        """Probe and show the destroy, and set `removals`. Return None to carry it out, and otherwise the exit code."""
         self._is_empty = not self.remover.ledger.scopes(self.stack)
         if self._is_empty:
             for line in (*self._file_notes(()), *self._stack_notes()):
                 self.remover.reporter.print_line(line)
             return 0
         probed = self._probe(diff=self._request.diff)
+        # With `--only`, the handlers become pending, since the service stays. A whole destroy only names them.
         probed = with_actions(with_all_handlers(probed) if self._request.only else with_notified_names(probed))
         self.removals = self._selection.without_new_claims(probed)
         return confirm(self.remover, self._orphans(self.removals), "destroy", ask=ask)
@@ -238,7 +240,8 @@ class DestroyOperation:
         remover.guard = guard
         handlers = RemovalHandlers(remover, stack, playbooks=())
         hosts = {removal.claim.host for removal in removals}
-        # Handlers run only to fix a lockout, and not if that may be undone instead, since their work cannot be.
+        # A destroy runs handlers only to fix a lockout, as a restart of sshd may. If the guard may undo the lockout
+        # instead of only warning, they do not run, since their work could not be undone.
         fixes_lockouts = guard.choice == WARN
         handlers.keeps_pending = bool(request.only)
         adds_handlers = fixes_lockouts and not request.only  # with `--only`, the removals have them already
@@ -250,6 +253,7 @@ class DestroyOperation:
             handlers.report_pending()
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")
+        # After a complete destroy, drop what else is recorded for the hosts, such as pending work and observed files.
         if not code and not request.only:
             handlers.other_work.drop_all(hosts)
             forget_rebuilt(remover.ledger, stack, hosts)

@@ -1,8 +1,8 @@
 """Find the orphans that still grant access after a prune. The apply names them last, and exits with 2.
 
-It does not matter what keeps such an orphan, or whether an earlier prune has left it. Its forced removal is tried in
-check mode; the code calls that removal a trial. So nothing is reported which is already gone, and no command is
-suggested which the host would refuse.
+An example is an SSH key that no task declares, but that is kept or was left by an earlier prune. A "trial" is its
+removal with `--force`, made in check mode. The trial ensures that nothing is reported which is already gone, and that
+no command is suggested which the host would refuse.
 """
 
 from __future__ import annotations
@@ -92,7 +92,7 @@ class _AccessSearch:
         self._dependents: dict[Key, list[LedgerEntry]] = {}  # what a server has to drop first, for each candidate
 
     def orphans(self) -> Orphans:
-        """Return the plan's orphans, with `left_access` and `access_advice`."""
+        """Return the plan's orphans with their trials, the lines that report them, and the advice."""
         probed = probe(self._remover, self._not_declared_elsewhere())
         trials = [each.with_probe(diff=None) for each in probed if not each.gone]
         trials = sorted((*trials, *self._memberships()), key=lambda each: each.key)
@@ -114,7 +114,7 @@ class _AccessSearch:
         return replace(orphans, access_trials=tuple(trials), left_access=tuple(lines), access_advice=advice)
 
     def _memberships(self) -> Iterator[Removal]:
-        """Yield the revocations that the plan omits, each with only those groups that its user still has."""
+        """Yield the group memberships that the prune does not revoke, and that the users still have."""
         omitted = self._plan.orphans.access_trials
         states = read_states(self._remover, {each.key: each.claim for each in omitted})
         for each in omitted:
@@ -156,7 +156,9 @@ class _AccessSearch:
         elif removal.disposition is Disposition.KEEP:
             is_outside_plan = removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN)
             stays = not (is_outside_plan or self._is_skipped_by_host_state(removal.claim))
-        elif removal.disposition is Disposition.RESTORE:  # the former text of /etc/sudoers is the system's own
+        # An account that is restored still exists, and so may still grant access. That does not apply to a user who
+        # only leaves groups (`revoked`), or to the system's own former text of /etc/sudoers.
+        elif removal.disposition is Disposition.RESTORE:
             stays = not removal.revoked and removal.key.id.file != "/etc/sudoers"
         else:
             stays = removal.remains
@@ -167,13 +169,14 @@ class _AccessSearch:
         return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
 
     def _is_skipped_by_host_state(self, claim: Claim) -> bool:
-        """Whether the task of `claim` is skipped by the host's answers alone, as with `when: not rule.stat.exists`."""
+        """Whether only facts and registered results skip the task of `claim`, as with `when: not rule.stat.exists`."""
         evaluation = self._trace.by_host.get(claim.host, {}).get(claim.address)
         if evaluation is None or not evaluation.is_skipped:
             return False
         if claim.item not in (evaluation.skipped_items or ("",)):  # the item is "" without a loop
             return False
         answers = {"ansible_facts", *self._trace.facts, *(each.task.register for each in self._trace.evaluations)}
+        # `guards` are the reads of the conditions that were false.
         names = {read.name.removeprefix("ansible_facts.") for read in evaluation.reads.guards}
         return bool(names) and names <= answers
 
@@ -203,7 +206,7 @@ class _AccessSearch:
         return [each for each in existing if entry.key.id in needs_of(each.key.id, each.needs)]
 
     def _forced(self, entry: LedgerEntry) -> Removal:
-        """Return what `destroy --force --only` would do. No file of a package is suggested, so the host checks that."""
+        """Return the trial for `entry`. A path that existed before is marked so, since a package may ship it."""
         entry = replace(entry, claims=entry.last_claims, ended=())
         removal = forced(own_disposition(entry, entry.claims, self._remover.rules.rule, with_data=False))
         return replace(removal, existing=entry.key.kind == "path" and entry.ownership is not Ownership.OWNED)

@@ -93,7 +93,7 @@ def with_removals(
 
 
 def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:
-    """Mark the orphans about which an earlier apply has given the same advice."""
+    """Return `removals`, with `is_old` on the orphans that an earlier apply has already found and not removed."""
     last_declared = LastDeclared(ledger, stack) if removals and not prunes else None
 
     def is_old(removal: Removal) -> bool:
@@ -140,7 +140,9 @@ def _probe_removals(
         return replace(orphans, removals=others), probed_replaced
     _check_prevent_destroy(remover.ledger, others)
     probed = probe_orphans(remover, [*replaced, *others], diff=True)
-    if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
+    # Without `--diff`, keep only the diffs of lines and of files that grant access. The name of a line is often a
+    # digest, so only its text says what goes.
+    if not remover.project.options.diff:
         probed = tuple(
             each if kind_of(each.key.kind).is_part or controls_access(each.key.id) else each.with_probe(diff=None)
             for each in probed
@@ -208,7 +210,7 @@ def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
 
 
 def _max_prune_with_existing(project: Project, removals: Sequence[Removal]) -> int | None:
-    """Return the `--max-prune` that a prune needs if it also takes what existed before the first apply."""
+    """Return the `--max-prune` to suggest with `--prune-existing`, which adds removals and may exceed the limit."""
     excess = _over_max_prune(project, (each for each in removals if each.changes or each.advice.existing_name))
     return excess[1] if excess else project.request.max_prune
 

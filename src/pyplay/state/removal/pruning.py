@@ -76,9 +76,10 @@ def prune(
     Nothing is removed after a task has failed, and nothing on a host that is incomplete. `remover` is the one that has
     pruned in the batches of rolling plays. Raises AuthorError.
     """
-    # What is left after the removals in the batches of rolling plays.
+    # Skip what the batches of rolling plays have removed already, and what stays as an earlier prune has left it.
     due = (each for each in orphans.removals if not (each.key in remover.recorder.completed or each.is_left_again))
     orphans = replace(orphans, removals=tuple(due))
+    # `reporter.code` is set if a removal in a batch has failed. Failed handlers alone do not prevent the prune.
     if remover.reporter.code or (tasks.code and not tasks.failed_handlers):
         if orphans.has_work:
             cause = "not all tasks were applied" if tasks.code else "the prune of a batch failed"
@@ -105,7 +106,8 @@ def _prune_after_plays(
 ) -> int:
     """Remove the `orphans` that no batch of a rolling play has removed, and return the exit code."""
     orphans = _without_outdated(orphans, recording)
-    # No host is to change. Without `--prune`, only the releases are recorded, which just drop claims.
+    # No host is to change, so only update the ledger. Without `--prune`, record only each `RELEASE`, which drops claims
+    # that another task has taken over.
     if not orphans.has_work and not orphans.has_failures:
         remover.recorder.record(
             removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
@@ -127,6 +129,7 @@ def _prune_after_plays(
     removals = [with_pending(removal, rolling_plays) for removal in recheck_orphans(remover, due, recording.run)]
     with remover.as_run(recording.stack, "prune", removals):
         handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, tasks.answers)
+        # This call sets up the workers for all hosts at once, since the retry below makes its batches in two parts.
         handlers.runs.workers([RemovalBatch(hosts=[each.claim.host for each in removals], removals=removals)])
 
         def carry_out(removals: Sequence[Removal], earlier: ByHost) -> int:
@@ -162,8 +165,9 @@ def prune_batch(
     recording.recorder.flush()  # a task may just have claimed an orphan
     removals = list(recheck_orphans(remover, planned, recording.run))
 
-    # Record the pending work before the removals, so that a crash cannot lose it. The loads get a store of
-    # their own, because the apply clears all the loads that its store knows when a host finishes.
+    # Record the pending work before the removals, so that a crash cannot lose it. A removal may leave a reload pending
+    # (see `RemovalWork`). That work gets a store of its own, because the apply clears all such work in its own store
+    # when a host finishes.
     store = pending_store(remover.project, remover.console, remover.ledger, recording.stack)
     keep_work_of = RemovalWork(remover, recording.stack, store, recording.run).add(removals)
     store.save()
@@ -175,6 +179,7 @@ def prune_batch(
     done_before = len(remover.recorder.done)
     batch.context.reporter.caught_up()
     before(removals)
+    # The removals use the apply's own workers and their open connections.
     remover.open_play = OpenPlay(
         run=cast("LoginGuard", remover.guard).latest_run,
         play=batch.play,
@@ -225,7 +230,7 @@ def _prune_with_retry(
     tasks: TaskOutcome,
     run: str,
 ) -> int:
-    """Prune the hosts whose handlers have failed, and run those again. If they succeed, prune the rest."""
+    """Prune the hosts whose handlers have failed, and rerun the handlers. If they succeed, prune the rest."""
     hosts = sorted(tasks.failed_handlers)
     first = reversible([removal for removal in removals if removal.claim.host in hosts])
     first_keys = {removal.key for removal in first}
@@ -245,7 +250,7 @@ def _prune_with_retry(
 
 
 def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collection[str], run: str) -> None:
-    """Name the orphans of the `failed` hosts, which may have caused the failure, and say how to remove them."""
+    """Print the orphans that may have made the `failed` hosts fail, and store them in the record of `run`."""
     # A user who only leaves a group is not named, since the suggested `pyplay destroy --only` would remove the
     # account.
     named = (each for each in removals if each.changes and not each.is_implied and not each.revoked)
@@ -264,7 +269,7 @@ def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collect
 def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:
     """Return `orphans` without the claims that a run has declared since the plan was made.
 
-    Those can only be claims to release: a plan that would remove their resources has been refused as stale.
+    Only a `RELEASE` can be outdated in this way: a plan that would remove the resource has been refused as stale.
     """
     last_declared = LastDeclared(recording.ledger, recording.stack)
 
@@ -324,7 +329,9 @@ def _first_non_orphan(
 
 def _has_changed(removal: Removal, current: LedgerEntry | None, run: str) -> bool:
     """Whether the ledger's `current` entry no longer justifies the planned `removal`."""
-    if current is None:  # the ledger lacks the group of a user who existed before, and may lack what was deleted
+    # Two removals need no entry: one that recreates a deleted resource, and the group that `--prune-existing` removes
+    # together with its user.
+    if current is None:
         return not (removal.returns or (removal.existing and removal.is_implied))
     if removal.revoked:  # a user who stays, and only leaves some groups
         return not is_still_revoked(removal, current, run)

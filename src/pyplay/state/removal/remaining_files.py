@@ -50,6 +50,7 @@ def remaining_files(
         staying = {
             key: entry for key, entry in ledger.entries(machine).items() if entry.claims and key not in ending_keys
         }
+        # The names of the handlers that only the removed resources notify.
         ending_claims = (claim for each in ending if each.key.scope == machine for claim in each.claims)
         handlers = {name for claim in ending_claims for name in claim.notify}
         handlers -= {name for entry in staying.values() for claim in entry.claims for name in claim.notify}
@@ -93,6 +94,7 @@ def removed_from(project: Project, plan: Plan) -> Callable[[ObservedFile], bool]
         if not any(Address(file.address).is_inside(play) for play in plan.hosts[file.host].plays):
             return True
         include = loaded().include_of(file.address)
+        # The tasks of a skipped include are not loaded, but nobody has removed them.
         is_skipped = include and not any(task.address.startswith(include.content) for task in loaded().tasks)
         return not is_skipped and stable_address(file.address) not in loaded().addresses
 

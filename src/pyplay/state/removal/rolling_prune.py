@@ -32,6 +32,7 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
     """Return the probed `removals` of a prune, with their `rolling_play` or their `pending` handlers."""
     if not trace.rolling_plays:
         return list(removals)
+    # These files must stay until their handlers have run, so they cannot go in the batch.
     late = read_by_handlers(removals)
     safe_plays = {host: _safe_play(plan, trace, host) for host in {removal.claim.host for removal in removals}}
 
@@ -44,6 +45,7 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
         return bool(play) and is_own and is_of_play and not (must_wait or remover.rules.is_replicated(removal))
 
     candidates = reversible(removals, may_go_in_batch)
+    # The batch matters only for a host on which the removals may restart something.
     restarting = {
         each.claim.host for each in candidates if each.notifications.handlers or each.key.kind in _MAY_RESTART
     }
@@ -66,7 +68,8 @@ def _safe_play(plan: Plan, trace: Trace, host: str) -> str:
     """Return the last rolling play of `host`, if its orphans can go before the `post_tasks`. Otherwise return ""."""
     plays = plan.hosts[host].plays if host in plan.hosts else ()
     play = next((play for play in reversed(plays) if play in trace.rolling_plays), "")
-    if not play or (host, play) in trace.flushed_early:  # by then, the host may be back in service
+    # If the play flushes its handlers among its `tasks`, the host may be back in service before the prune.
+    if not play or (host, play) in trace.flushed_early:
         return ""
     later = tuple(Address(address).prefix for address in plays[plays.index(play) + 1 :])
     for step in plan.hosts[host].steps:
@@ -77,7 +80,10 @@ def _safe_play(plan: Plan, trace: Trace, host: str) -> str:
 
 
 def reversible(removals: Sequence[Removal], is_allowed: Callable[[Removal], bool] = lambda _: True) -> list[Removal]:
-    """Return the allowed `removals` that change a host, that an undo reverts whole, and that wait for no other."""
+    """Return the allowed `removals` that change a host, and that an undo could revert completely.
+
+    A directory is omitted if a file in it is omitted, since it cannot go first.
+    """
     keys = {removal.key for removal in _unblocked(removals, is_allowed)}
     return [removal for removal in removals if removal.key in keys]
 

@@ -60,7 +60,7 @@ def current_rollouts(project: Project, find_playbooks: Callable[[], Sequence[str
 
 
 def report_unsettled(remover: Remover, stack: str, run: str = "") -> int:
-    """Name what an unfinished apply of `stack`, or only `run`, may have left behind, and return the exit code."""
+    """Name the resources whose outcome in an apply of `stack`, or only in `run`, is unknown. Return the exit code."""
     entries = [entry for entry in unsettled(remover.project, remover.ledger, stack) if run in ("", entry.run)]
     if not entries:
         return 0
@@ -84,7 +84,8 @@ def lock_scopes(
 ) -> Generator[list[str]]:
     """Yield the scopes that this command affects. With `takes`, they are locked.
 
-    A scope in `scopes` is affected if one of the `claims_in` it is that of `stack`, for one of the selected hosts.
+    A scope is affected if `claims_in(scope)` has a claim of `stack` for one of the selected hosts. Without `takes`, a
+    scope that another command has locked only gives a warning.
     """
 
     def is_covered(scope: str) -> bool:

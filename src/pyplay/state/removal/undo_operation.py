@@ -4,6 +4,9 @@ It locks the hosts, has `run_undo` choose the removals, *probes* them by trying 
 approval, and carries them out.
 
 A *stack* is one playbook's part of the ledger, and a *scope* is the machine or server that has a resource.
+
+A task "loads" a change if it acts on it, as a `command` with `when: rules is changed` does. After the undo, that load
+is pending again (see `RemovalWork`).
 """
 
 from __future__ import annotations
@@ -130,7 +133,7 @@ def open_lockout_undo(
     playbooks: Sequence[LoadedPlaybook],
     is_locked: bool,
 ) -> Generator[UndoOperation]:
-    """Like `open_undo`, for the machines that `guard` is `undoing`. `is_locked` says that the caller has the locks."""
+    """Like `open_undo`, for the machines on which `guard` undoes a lockout. With `is_locked`, the caller has locks."""
     run, changes = check_can_be_undone(ledger, name, is_last=False), RunUndo(ledger, name, ledger.changes(name))
     remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
     with lock_scopes(remover, changes.scopes, changes.claims_in, run.stack, "undo", takes=not is_locked) as scopes:
@@ -172,7 +175,8 @@ class UndoOperation:
         self._handlers = RemovalHandlers(remover, stack, playbooks)
         self._handlers.manually_reverted = manually_reverted
         self._handlers.other_work.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
-        if run.loaded is None:  # the run has not recorded loads, so any command may have loaded an earlier change
+        # A run of an older version of pyplay has no record of loads, so any command may have loaded an earlier change.
+        if run.loaded is None:
             self._handlers.other_work.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
         self._add_loads_of_earlier_tasks()
         self._handlers.runs.undone = self._claims
@@ -182,9 +186,10 @@ class UndoOperation:
         self._batches = UndoBatches(
             remover, self._handlers, run, self._rollouts(), removals=self._removals, pending=pending, drains=drains
         )
-        idle = self._completed.difference(self._pending)
+        # The run's actions, such as commands, are listed as not undone, except on hosts with nothing left to do.
+        finished = self._completed.difference(self._pending)
         actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.hosts.covers(each.claim)]
-        actions = self._batches.without_repeated(each for each in actions if each.claim.host not in idle)
+        actions = self._batches.without_repeated(each for each in actions if each.claim.host not in finished)
         if run.undone and not self._pending:  # an earlier undo has listed them
             actions = []
         self._shown = tuple(changes.with_observed_files((*self._removals, *actions)))
@@ -207,7 +212,10 @@ class UndoOperation:
         return with_actions(probed, undoing=True), manually_reverted
 
     def _completed_hosts(self) -> set[str]:
-        """Return the hosts that an earlier undo has completed. `--with-data` may remove what that has left in place."""
+        """Return the hosts that an earlier undo has completed, and that this one skips.
+
+        An undo of a whole run with `--with-data` skips none, since data that the earlier undo has left may go now.
+        """
         ledger = self.remover.ledger
         if self._changes.is_whole_run:
             return set(() if self.remover.project.request.with_data else undone_hosts(ledger, self._run))
@@ -223,6 +231,7 @@ class UndoOperation:
         recorded = rollouts_of(remover.ledger, self._run)
         if self._playbooks:
             return combined(recorded, playbook_rollouts(remover.project, self._handlers.runs.plays))
+        # Older versions of pyplay recorded no batches. If there are several hosts, use those that the playbook has now.
         if self._run.rollouts is not None or len({claim.host for claim in self._claims}) < 2:
             return recorded
         current = current_rollouts(remover.project, self._find_playbooks)
@@ -243,7 +252,10 @@ class UndoOperation:
         return sorted({each.claim.host for each in notifying if each.key in unlisted})
 
     def _add_loads_of_earlier_tasks(self) -> None:
-        """Ensure that a reverted change is loaded again, even if its task has its old name again in the next apply."""
+        """Make the loads of renamed tasks pending under their old addresses, too.
+
+        After an undo, the user may check out the old playbook. Its next apply must then still load the reverted change.
+        """
         handlers = self._handlers
         renamed = earlier_addresses(self._run.name, self._removals, self._changes.claims_before)
         earlier = {
@@ -295,7 +307,7 @@ class UndoOperation:
         return self._with_advice(code or unsettled_code)
 
     def _with_advice(self, code: int) -> int:
-        """Return the exit code `code`. If the undo cannot finish, first name the rollback that may."""
+        """Return `code`. If the undo has failed, first print the `pyplay rollback` command that may succeed instead."""
         remover = self.remover
         if code == FAILED and not remover.undoes_lockout:
             workspace = remover.project.request.workspace
@@ -322,9 +334,10 @@ class UndoOperation:
         )
 
     def report_if_idle(self) -> int:
-        """If the undo has nothing that it can revert, say so and name another run. Return the exit code for that.
+        """If the undo has nothing that it can revert, say so, suggest another run, and return `FAILED`. Otherwise 0.
 
-        It is enough that the changes are gone already, as after an earlier undo, or that hosts return to service.
+        It is no failure if the changes are gone already, as after an earlier undo, or if drained hosts return to
+        service.
         """
         remover, run = self.remover, self._run
         claims = list(self._changes.claims_of_changes())
@@ -414,7 +427,8 @@ def _undo_removals(
         decided = [each for each in decided if remover.hosts.covers(each.claim) and each.claim.host not in completed]
         removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
         objections = list(check_removals(removed, entries, "undo"))
-        if objections and remover.undoes_lockout:  # a refusal would cost the login
+        # An undo that ends a lockout must not be refused, so it only skips the protected resources.
+        if objections and remover.undoes_lockout:
             decided, objections = _keep_protected(decided, entries), []
         removals += decided
         errors += objections

@@ -1,8 +1,8 @@
 """Divide removals into the batches of their plays, so that a cluster stays as available as during its apply.
 
-The plays are taken in reverse order. A *rolling play*, which is one with `serial`, has the batches of its `Rollout`.
-The plays between two rolling ones share a single batch. A host that has removals in a rolling play makes those of the
-other plays there too, since that is when it is out of service.
+The plays are taken in reverse order. A `Rollout` says how one play goes through its hosts, and a *rolling play* has the
+batches of its rollout. The plays between two rolling ones share a single batch. If a host has removals in a rolling
+play, its removals from the other plays are made in that batch too, since the host is out of service then.
 """
 
 from __future__ import annotations
@@ -46,9 +46,10 @@ class HostTask(NamedTuple):
 
 @dataclass(slots=True)
 class RemovalBatch:
-    """The `removals` that are made together, and the `tasks` that need a batch for another reason.
+    """The `removals` that are made together, and the `tasks` that put their hosts into this batch.
 
-    `hosts` omits the hosts for which only the ledger changes. `rollout` is that of the play, if it is rolling.
+    A task may have no removal, but only a pending handler. `hosts` omits the hosts for which only the ledger changes.
+    `rollout` is that of the play, if it is rolling.
     """
 
     rollout: Rollout = field(default_factory=Rollout)
@@ -103,7 +104,7 @@ class Schedule:
         return self._rollouts.get(Address(address).nearest(self._rollouts)) or Rollout()
 
     def _task_of(self, removal: Removal) -> HostTask:
-        """Return the task of `removal`. If its play has been renamed, the play of a handler stands for it."""
+        """Return the task of `removal`. If its play was renamed, use the address of its handler's play instead."""
         addresses = (removal.claim.address, *(play for _, play, _ in removal.notifications.handlers))
         known = (address for address in addresses if self.rollout_at(address).play)
         return HostTask(removal.claim.host, next(known, removal.claim.address))
@@ -113,8 +114,8 @@ class Schedule:
     ) -> list[RemovalBatch]:
         """Return the batches of `removals` and `tasks`, in order. There is always at least one.
 
-        An `unreachable` host would fail its batch, and so block the others. It keeps only its removals on other
-        machines.
+        An `unreachable` host would fail its batch, and so block the later batches. It is therefore omitted, apart from
+        its removals that run on another machine, such as a delegate.
         """
         removals = [each for each in removals if each.claim.host not in unreachable or each.machine not in unreachable]
         tasks = [task for task in tasks if task.host not in unreachable]
@@ -151,7 +152,7 @@ class Schedule:
         by_host: defaultdict[str, set[_Position]] = defaultdict(set)  # the positions of each host in rolling plays
         for rollout in rolling:
             own = by_play.pop(rollout.play)
-            unlisted = sorted({task.host for task in own}.difference(rollout.hosts))  # such as a host that has left
+            unlisted = sorted({task.host for task in own}.difference(rollout.hosts))  # hosts no longer in the play
             batches = replace(rollout, hosts=[*rollout.hosts, *unlisted]).batches()
             numbers = {host: number for number, hosts in enumerate(batches) for host in hosts}
             for task in own:
@@ -190,6 +191,7 @@ def _delays(removals: Sequence[Removal], positions: Mapping[Key, _Position]) -> 
         if len({positions[removal.key] for removal in group}) == 1:
             continue
         graph = RemovalOrder(group)
+        # `waits_for` returns the first removal that was held up, so start with those of the latest batch.
         for removal in sorted(group, key=lambda each: positions[each.key], reverse=True):
             graph.hold_up(removal)
         for removal in group:
@@ -206,7 +208,7 @@ def batch_notes(batches: Sequence[RemovalBatch], operation: str) -> Iterator[str
 
 
 def combined(preferred: Iterable[Rollout], others: Iterable[Rollout]) -> list[Rollout]:
-    """Return one rollout for each play. That is the `preferred` one, unless only the other is rolling."""
+    """Return one rollout for each play: that of `preferred` if it is rolling or the only one, else the other."""
     by_play = {rollout.play: rollout for rollout in preferred}
     for other in others:
         own = by_play.setdefault(other.play, other)

@@ -57,6 +57,7 @@ def own_disposition(
     # The first claim says how the resource is removed. It is the oldest of those that declare the resource as present.
     ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
     rule = rules(entry, ordered[0])
+    # Only an undo may use `roll_back`, the options that install an earlier version.
     if undone is None:
         rule = replace(rule, roll_back={})
     kept = (entry.kept,) if entry.kept else ()
@@ -91,7 +92,7 @@ def left_in_place(removal: Removal, reason: str, removable_with: tuple[str, ...]
 
 
 def _options_to_remove(removal: Removal) -> tuple[str, ...] | None:
-    """Return the options with which `destroy --only` removes a resource that pyplay would leave by itself."""
+    """Return the options with which `destroy --only` removes a resource that is left, or None to advise nothing."""
     # `lineinfile` with a `mode` manages its file, too. That is no reason to advise deleting /etc/sudoers.
     is_edited_file = removal.key.kind == "path" and traits_of(removal.claim.action).edits_file
     if is_edited_file or is_ssh_server(removal.key) or not can_be_forced(removal):
@@ -110,7 +111,7 @@ def can_be_forced(removal: Removal) -> bool:
 
 
 def forced(removal: Removal) -> Removal:
-    """Return `removal` changed so that it removes its resource, whoever has made it."""
+    """Return `removal` as `--force` changes it: it removes the resource if possible, even one that existed before."""
     if not removal.stops_managing or not can_be_forced(removal):
         return removal
     if removal.rule.data and not removal.with_data:
@@ -135,8 +136,9 @@ def as_existing(removal: Removal) -> Removal:
 def unless_superseded(removal: Removal, states: Mapping[ResourceId, Attributes | None]) -> Removal:
     """Return `removal`, changed so that it does nothing if a task of the same apply removes what it needs.
 
-    That is the file of a line, a directory above a path, or the user as whom the removal runs. `states` has the
-    attributes with which the tasks leave their resources.
+    For example, a line cannot be reverted once a task has replaced its file with a link. The same goes for a path whose
+    directory is replaced, and for a removal that runs as a user whom a task deletes. `states` has the attributes with
+    which the tasks leave their resources, or None for those that they delete.
     """
     if not removal.changes or removal.returns:
         return removal
@@ -209,7 +211,7 @@ def keeps_its_dependencies(removal: Removal) -> bool:
 
 
 def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> None:
-    """Change `removals` in place, so that the resources which the entries in `staying` need or imply are kept."""
+    """Change `removals` in place to keep all that the entries in `staying` need or imply. This empties `staying`."""
     implied_by: defaultdict[object, list[Key]] = defaultdict(list)
     for key, removal in removals.items():
         for source in removal.claim.along:
@@ -231,4 +233,5 @@ def lost_as_a_whole(removal: Removal, arguments: ModuleOptions) -> str:
     """Return what removing the resource loses, even if an undo repeats its call with `arguments`, or ""."""
     if removal.rule.data:
         return "its data is lost"
+    # `IDS` marks a cloud resource, which gets a new id when it is created again.
     return "its id and contents are lost" if IDS in arguments else ""

@@ -9,7 +9,8 @@ A role, a task or a pattern matches a resource only if that is known to be safe 
   package iproute2 has not created those. They need a key with their kind, as `*:package:php*` has.
 - It is no part of the system, as `/etc/hosts` or a mount is. Those need their exact key.
 
-Only the host knows whether a package or pyplay's login needs a resource. `Removal.matched_by` has the probe check that.
+Only the host knows whether a package ships a resource, or pyplay's login needs it. The probe checks that whenever
+`Removal.matched_by` is set, which means that the resource was not named by its exact key.
 """
 
 from __future__ import annotations
@@ -68,7 +69,7 @@ class ExistingResources:
         self._used: set[str] = set()
 
     def has(self, entry: LedgerEntry) -> bool:
-        """Whether the resource existed before, and a name matches it."""
+        """Whether the resource existed before and a name matches it. That name then counts as used in `notes`."""
         return bool(self._matching(entry))
 
     def _matching(self, entry: LedgerEntry) -> list[str]:
@@ -79,7 +80,7 @@ class ExistingResources:
         return matching
 
     def has_key(self, entry: LedgerEntry) -> bool:
-        """Whether a name matches the resource, and is a key with its kind."""
+        """Whether a key with its kind, such as `*:user:ann`, matches the resource. That name then counts as used."""
         matching = [name for name in self._names if _is_key_with_kind(entry, name)]
         self._used.update(matching)
         return bool(matching)
@@ -113,9 +114,10 @@ class ExistingResources:
         return replace(as_existing(removal), matched_by=matched_by, force=force)
 
     def advised(self, removal: Removal, role: str) -> Removal:
-        """Return `removal` with the name that deletes its resource, if that stays because it existed before.
+        """Return `removal` with advice on which `--prune-existing` name would delete its resource.
 
-        The name is that of `role`, or else that of the task. A resource that needs its key gets no advice.
+        Only a resource that stays because it existed before gets advice. The name is that of `role`, or else that of
+        the task. If only its key would delete the resource, no name is advised.
         """
         entry, claim = removal.entry, removal.claim
         if not removal.remains or entry.ownership is Ownership.OWNED or not self._stays_for_lack_of_name(removal):
@@ -124,6 +126,7 @@ class ExistingResources:
         role = "" if claim.secret else role  # the address may hold the secret
         names = (name for name in (role, task) if name in _task_names(entry) | _role_names(entry))
         name = next((name for name in names if self._allows(removal, name)), "")
+        # A task without a name cannot be matched, so advise the resource's key for all hosts.
         if not (name or task) and self._allows(removal, ""):
             name = entry.shown._replace(scope="*").pattern
         declared_by = f"role {role}" if role else f"task '{claim.shown_name}'"
@@ -138,7 +141,7 @@ class ExistingResources:
         return _is_exact_key(entry, name) or _is_safe(removal, name)
 
     def _stays_for_lack_of_name(self, removal: Removal) -> bool:
-        """Whether `removal` leaves its resource for lack of a name, and not for a reason that needs its own line."""
+        """Whether only a matching name is missing for `removal` to delete its resource, and not `--with-data`."""
         is_data = removal.rule.data and _is_removable(removal)
         return not (is_data or removal.rule.only_with) and not self.applied_to(removal).existing
 
@@ -157,6 +160,7 @@ def is_declared_whole(ledger: Ledger, entry: LedgerEntry, claims: Iterable[Claim
     if kind_of(kind).number_option:  # a user or a group
         only_joins_groups = bool(watched) and all(name.startswith(MEMBERSHIP) for name in watched)
         system_options = ((ledger.arguments(claim.arguments) or {}).get("system") for claim in claims)
+        # An account with a system ID, such as `www-data`, counts only if its task has `system: true`.
         return not only_joins_groups and (not has_system_id(entry) or any(map(read_boolean, system_options)))
     return True
 
@@ -182,6 +186,7 @@ def _is_safe(removal: Removal, name: str) -> bool:
         return True
     if kind == "path" and file_type == "directory":
         return not removal.rule.data  # it goes only if it is empty
+    # A whole file of the system may go only if it is a drop-in, such as a file in `conf.d`.
     if file == removal.key.identity:
         return is_drop_in(file, is_link=file_type == "link")
     is_task_name = name in _task_names(entry) or (name == EVERY_TASK and bool(_task_names(entry)))

@@ -9,6 +9,9 @@ The edges come from the ledger and from the paths themselves, so no playbook is 
 A removal's node is its number in the given list. There are also dummy nodes, with negative numbers. "All services stop
 before any package goes" would take an edge for each pair. Instead, each service has an edge to the dummy node "packages
 go", which has an edge to each package. So the graph stays linear in size.
+
+Most removals delete something. A removal that `returns` does the opposite: an undo recreates a deleted resource. Its
+edges are therefore mostly reversed, so that a directory is recreated before its file.
 """
 
 from __future__ import annotations
@@ -35,7 +38,7 @@ if TYPE_CHECKING:
 
 
 class Edge(IntEnum):
-    """Why one removal comes before another. Of two edges that contradict each other, the later one here wins."""
+    """Why one removal comes before another. Of two contradictory edges, the kind listed later in this enum wins."""
 
     CAME_WITH = auto()  # a resource, before what came along with it
     STAGE = auto()  # a removal, before those of the later `Stage`s
@@ -101,7 +104,7 @@ class RemovalOrder:
         return [self._removals[node] for node in placed if node >= 0]
 
     def hold_up(self, removal: Removal) -> None:
-        """Note that `removal` is not made. The later removals that would take away what it needs then wait for it."""
+        """Note that `removal` is not made. `waits_for` then reports the later deletions that depend on it."""
         start = self._numbers[removal.key]
         pending = [start]
         while pending:
@@ -172,8 +175,11 @@ class RemovalOrder:
                 names = removal.key.identity, removal.key.identity.removesuffix(".service")
                 needs += [unit_files[name] for name in names if name in unit_files]
             for other, needed in self._in_same_scope(removal, needs):
-                if needed.returns:  # what it needs is restored first
+                # An undo recreates what this resource needs, such as its directory, so that comes first.
+                if needed.returns:
                     self._add(other, number, Edge.NEEDS)
+                # The whole file was overwritten after this line was set. Restoring the file brings the line back, and
+                # only then can the line be reverted.
                 elif other < number and _has_overwritten(needed, removal):
                     self._add(other, number, Edge.COVERS)
                 elif not (removal.returns or starts_service(removal)):  # it goes before what it needs
@@ -231,6 +237,8 @@ class RemovalOrder:
             """Return the dummy node that comes after all of `deleting[index:]`."""
             return self._dummy("gone from", index)
 
+        # Chain the dummy nodes, so that one edge makes a service wait for all newer databases. With three databases,
+        # oldest first, `gone_from(1)` follows database 1 and `gone_from(2)`, which follows database 2.
         for index, (_, number) in enumerate(deleting):
             self._add(number, packages_go, Edge.SERVER)
             self._add(number, gone_from(index), Edge.SERVER)
@@ -250,6 +258,8 @@ class RemovalOrder:
                 if starts_service(removal):
                     self._add(number, servers_run, Edge.SERVER)
                 elif not removal.returns:
+                    # `deleting` is sorted by (order, number). No removal has a number as high as this one, so the
+                    # search skips every database that is as old as the service, or older.
                     first_newer_database = bisect(deleting, (removal.claim.order, len(self._removals)))
                     self._add(gone_from(first_newer_database), number, Edge.SERVER)
                     self._add(number, packages_go, Edge.SERVER)
@@ -290,6 +300,7 @@ def in_order(removals: Iterable[Removal], depends_on: Iterable[tuple[str, str]] 
 
 
 def _stage_of(removal: Removal) -> Stage | None:
+    """Return the stage of `removal`, or None if its kind has none. Recreating a resource has its own stage."""
     kind = kind_of(removal.key.kind)
     return kind.return_stage if removal.returns or starts_service(removal) else kind.stage
 

@@ -48,7 +48,10 @@ class Replicas:
         self._outside_limit = outside_limit
 
     def keeping(self, replicated: Collection[Key], command: Callable[[LedgerEntry], str]) -> list[Removal]:
-        """Return the removals, changed to keep those of `replicated` that are needed. `command` removes one anyway."""
+        """Return the removals, changed to keep the `replicated` resources that other hosts may need.
+
+        `command` returns the command line with which the user can remove such a resource anyway.
+        """
         by_key = {removal.key: removal for removal in self._removals}
         kept: list[LedgerEntry] = []
         for removal in self._removals:
@@ -89,6 +92,7 @@ class Replicas:
         declaring: defaultdict[ResourceId, dict[Key, str]] = defaultdict(dict)
         for host, host_plan in planned_hosts(self._plan) if self._plan else ():
             for step in host_plan.steps:
+                # `preview` has the resources that an undecided step would change if it ran now.
                 for resource in (*step.resources, *step.outlook.preview):
                     if resource.change is not Change.READ and resource.after is not None:
                         declaring[resource.id][key_of(host, step, resource)] = _where_it_runs(host, step.scope)

@@ -81,7 +81,8 @@ def decide(
 
     `planned` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
     removed, too. `apply_options` adjusts a removal to the user's other options. `RemovalOrder` explains `depends_on`.
-    Unless the result `is_probed` on the host, the dependencies of a list of packages stay while any of those does.
+    `is_probed` says that the removals will be tried on the host, which then tells whose dependency a package is.
+    Otherwise the dependencies of a list of packages stay while any package of that list does.
     """
     by_id = {entry.key.id: entry for entry in entries}
     ending = {name: tuple(claim for claim in entry.claims if ends(entry, claim)) for name, entry in by_id.items()}
@@ -91,6 +92,7 @@ def decide(
     def removal_of(name: ResourceId) -> Removal:
         return apply_options(own_disposition(by_id[name], ending[name], rules, with_data=with_data))
 
+    # A user or cron job that `--prune-existing` removes takes a companion with it: its group, or its empty file.
     sources = [removal_of(name) for name in by_id if name.kind in ("user", "cron") and ending[name]]
     removed_along = (_removed_along_with(source, by_id) for source in sources)
     companions = {entry.key.id: entry for entry in removed_along if entry}
@@ -139,7 +141,8 @@ def attached_to(
 ) -> Iterator[Removal]:
     """Yield a removal for each resource that goes with one of `leaving`, as a grant does with its role.
 
-    That includes the resources which an earlier prune has left. `UndoRule.only_with` says which they are.
+    That includes the resources which an earlier prune has left. `UndoRule.only_with` names the kind that a resource
+    goes with, which for a grant is that of the role.
     """
     removed = {name for name, removal in leaving.items() if removal.disposition is Disposition.REMOVE}
     for entry in entries:
@@ -187,16 +190,15 @@ def stable_task_of(claim: Claim) -> tuple[str, str, str]:
 
 
 def _undecided_dependencies(orphans: Mapping[ResourceId, Removal]) -> set[ResourceId]:
-    """Return the dependencies among `orphans` that came with a list of packages, of which one is removed now."""
+    """Return the dependencies of each list of packages that loses a package. Only the host knows which can go."""
     packages = {name: removal for name, removal in orphans.items() if name.kind == "package"}
     dropped = {
         name
         for name, removal in packages.items()
         if removal.disposition is Disposition.REMOVE and not any(claim.along for claim in removal.claims)
     }
-    tasks = {
-        stable_task_of(claim) for name in dropped for claim in packages[name].claims
-    }  # `along` may be only a sample
+    # `along` may list only some packages of a long list, so dependencies are also matched by their task.
+    tasks = {stable_task_of(claim) for name in dropped for claim in packages[name].claims}
 
     def came_with_dropped(claim: Claim) -> bool:
         return bool(claim.along) and (stable_task_of(claim) in tasks or not dropped.isdisjoint(claim.along))
@@ -268,8 +270,8 @@ class _ScopeDecider:
     def keep_needed(self, orphans: Mapping[ResourceId, Removal], undecided: Collection[ResourceId]) -> list[Removal]:
         """Return a `KEEP` removal for each orphan that must stay, and add those orphans to `staying`.
 
-        An orphan must stay if a remaining resource needs or implies it, or if a task uses it. For those that are
-        `undecided`, the host tells what implies them.
+        An orphan must stay if a remaining resource needs or implies it, or if a task uses it. The `undecided`
+        dependencies of packages are not kept for being implied, since the probe asks the host about them.
         """
         needed = self._keep_dependencies(list(self.staying) if orphans else [], orphans, undecided)
         used: dict[ResourceId, Removal] = {}
@@ -282,7 +284,7 @@ class _ScopeDecider:
     def _keep_dependencies(
         self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal], undecided: Collection[ResourceId]
     ) -> list[Removal]:
-        """Keep the orphans that the resources in `pending` need or imply, directly or indirectly."""
+        """Return a `KEEP` for each orphan that `pending` needs or implies, even indirectly, and add it to `staying`."""
         implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
         for name, removal in orphans.items():
             if name in undecided:
@@ -303,6 +305,7 @@ class _ScopeDecider:
         return [
             self._keep_for(orphan, dependent)
             for orphan, dependent in kept_for
+            # An orphan whose claim already ties it to a resource that stays needs no new claim.
             if not any(map(self._is_still_implied, orphan.claims))
         ]
 
@@ -319,7 +322,7 @@ class _ScopeDecider:
     def _needed_by(
         self, dependent: ResourceId, orphans: Mapping[ResourceId, Removal], implied: PathIndex[ResourceId]
     ) -> list[ResourceId]:
-        """Return the orphans that `dependent` needs. Those that are inside its trees are taken out of `implied`."""
+        """Return the orphans that `dependent` needs. For a tree, this may remove paths from the index `implied`."""
         if not self._is_present(dependent):
             return []
         resource = self._planned.resources.get(dependent)
@@ -341,6 +344,7 @@ class _ScopeDecider:
     def protect_managed(self, removal: Removal) -> Removal:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
         kind = removal.key.kind
+        # The host must refuse to remove a package or unit file that a managed service still needs.
         service_may_need_it = kind == "package" or is_unit_file(removal.key) or (kind == "path" and removal.existing)
         if removal.disposition is Disposition.REMOVE and service_may_need_it:
             is_dependency = kind == "package" and any(claim.along for claim in removal.claims)
@@ -360,7 +364,8 @@ class _ScopeDecider:
     def _relies_on_runs_before(self, part: ResourceId) -> str:
         """If `part` is an edit that may rely on the lines of earlier runs, return the run that added it. Otherwise "".
 
-        If an edit has never had to change anything, the host has no record of which lines belong to it.
+        An edit is the part of a `replace` task, for example. If it has never had to change anything, the host has no
+        record of which lines belong to it, so any older line may. A task that is only planned gets `FUTURE_RUN`.
         """
         _file, _, selector = part.identity.partition("#")
         if not selector.startswith("edit:"):
@@ -379,6 +384,7 @@ def _files_of_tree(tree: Resource, implied: PathIndex[ResourceId]) -> list[Resou
     If its files are unknown, all paths in its directories count, and are taken out of `implied`.
     """
     directories = [path for path in tree.writes if path.endswith("/")]
+    # `members` has the first 12 digits of the digest of each path in the archive.
     file_digests = set(tree.members.split())
     if not file_digests:
         return [name for directory in directories for name in implied.take(directory)]

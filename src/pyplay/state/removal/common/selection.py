@@ -55,7 +55,10 @@ class Selection:
             self._names |= matched
 
     def with_force(self, removal: Removal) -> Removal:
-        """Return `removal` as `--force` changes it. A pattern takes only what `--prune-existing` would take."""
+        """Return `removal` as `--force` changes it.
+
+        A resource that pyplay did not create needs its exact key. A pattern only acts like `--prune-existing` on it.
+        """
         is_own = removal.key in self._names and removal.entry.ownership is Ownership.OWNED
         return forced(removal) if is_own or removal.key in self._exact_keys else self._existing.applied_to(removal)
 

@@ -21,12 +21,14 @@ def is_unit_file(key: Key) -> bool:
 def is_ssh_server(key: Key) -> bool:
     """Whether the resource is the service or the package of an SSH server."""
     names = {"service": ("ssh", "sshd", "dropbear"), "package": ("openssh", "openssh-server", "dropbear")}
+    # Drop the architecture of `openssh-server:amd64`, and the suffix of `ssh.service`.
     return key.identity.partition(":")[0].partition(".")[0] in names.get(key.kind, ())
 
 
 def may_need_server(removal: Removal) -> bool:
     """Whether `removal` may work only while a service runs, as that of a database does."""
     is_third_party = not traits_of(removal.claim.module).name and removal.key.kind not in KINDS
+    # An identity that is a path belongs to a file, which can be reverted without any server.
     return is_third_party and not removal.key.identity.startswith("/")
 
 

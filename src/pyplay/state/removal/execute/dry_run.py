@@ -70,10 +70,11 @@ class DryRun(Observer):
 
             return runs.workers().run(self._plays, adapt)
 
-        # Failures in these first runs matter only if the last one lacks a variable.
+        # The first two runs only collect variables. A failure in them matters only if the last run then lacks one.
         if runs.preparation.unexpanded:  # with the facts, an include such as `setup-{{ os }}.yml` can be read
             set_variables(hosts, _Prompts(runs))
             runs.choose_preparation(hosts)
+        # Some variables come from other hosts through `hostvars`, so run on all hosts.
         if runs.preparation.reads_other_hosts:
             set_variables((), _Prompts(runs))
         code = set_variables(hosts, self)
@@ -104,6 +105,7 @@ class DryRun(Observer):
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Note a failure. It is certain to recur if the task lacks a variable."""
         host = result.host
+        # `guarded` means that a `rescue` would handle the failure.
         if result.ignored or not (result.failed or result.unreachable) or iterator.state(host).guarded:
             return
         if result.unreachable and not result.delegate:
@@ -132,7 +134,7 @@ class DryRun(Observer):
             self._check(host, task, tasks)
 
     def _due_handlers(self, host: str) -> list[Task]:
-        """Return the play's handlers that are due on `host`, and count them as found."""
+        """Return the play's handlers that are due on `host`, and remove them from `_unmatched_handlers`."""
         handlers, unmatched = self._batch.handlers, self._unmatched_handlers.get(host, {})
         all_handlers = tasks_of([handlers.block])
         due: set[Task] = set()

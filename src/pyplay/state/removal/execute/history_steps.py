@@ -102,6 +102,7 @@ class HistorySteps:
             self._add_step(removal, (), f"undo did not revert {what}{reason}")
 
     def _host_of(self, removal: Removal) -> str:
+        """Return the host under which the history lists `removal`: its machine, or its own name for the controller."""
         is_other_name_of_controller = removal.machine == CONTROLLER and removal.claim.host not in self._machines
         return removal.claim.host if is_other_name_of_controller else removal.machine
 

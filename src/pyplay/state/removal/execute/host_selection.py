@@ -67,7 +67,7 @@ class HostSelection:
         return self.covers_host(claim.host)
 
     def covers_host(self, host: str) -> bool:
-        """Like `covers`, for a host without a claim."""
+        """Whether `host` is selected. Without `--limit`, a host that the inventory lacks is added to `unknown`."""
         if self._project.options.limit:
             return host in self.selected
         if self._project.inventory.get_host(host):

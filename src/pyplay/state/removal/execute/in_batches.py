@@ -42,7 +42,8 @@ if TYPE_CHECKING:
 
     CarryOut = Callable[[RemovalBatch], Collection[str]]  # makes a batch's removals, and returns failed hosts
 
-# It has no hosts, so the login check never takes it for a host's last play. Its keywords override the user's settings.
+# The play has no hosts, so the test of logins never takes it for a host's last play. Its keywords override the user's
+# settings.
 _EMPTY_PLAY = '[{"hosts": "!all", "gather_facts": false, "strategy": "linear"}]'
 
 
@@ -170,7 +171,7 @@ class _RemovalPlays(Observer):
         return replace(context, options=options, observer=self, may_leave=self._may_leave)
 
     def _may_leave(self, _hosts: Collection[str]) -> bool:
-        """Test the logins before the next batch. Removals may change other machines than those of their hosts."""
+        """Test the logins on all changed machines, including delegates. Return whether the next batch may begin."""
         return self._workers.guard.end_batch(self._workers.session)
 
     def defers_play(self, play: Play, error: AuthorError) -> bool:

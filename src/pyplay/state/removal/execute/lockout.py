@@ -58,6 +58,7 @@ async def with_lockouts(
         account = _account_of(removal, outcome)
         if outcome.status is not Status.DONE or removal.returns:
             continue
+        # The SSH server is deleted (it has no former state) or stopped.
         removes_or_stops = removal.former is None or new_service_state(removal) == "stopped"
         if is_ssh_server(removal.key) and removes_or_stops:
             risky[number] = removal
@@ -71,6 +72,7 @@ async def with_lockouts(
         loses_sudo = not account and _may_lose_sudo(login, outcome.diff or _rule_as_diff(removal))
         if loses_login or loses_sudo:
             risky[number] = removal
+    # An account that only a role, task or pattern has matched does not count, since `probing_existing` keeps it.
     accounts = (removal for removal in risky.values() if removal.key.kind == "user" and not removal.matched_by)
     removes_own_account = any(removal.former is None for removal in accounts)
     result = list(outcomes)

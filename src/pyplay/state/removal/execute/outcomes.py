@@ -108,6 +108,7 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         return replace(
             entry, claims=claims, attributes=removal.former, ownership=Ownership.OBSERVED, original=None, kept=""
         )
+    # Without any claim, an existing resource would drop out of the ledger, so a `RELEASE` never takes the last.
     should_exist = removal.claim.present and entry.attributes is not None
     if removal.disposition is Disposition.RELEASE and should_exist and not claims:
         return entry  # the task that was to take it over did not run
@@ -159,9 +160,9 @@ def transaction_of(
 
 
 def _record_of(removal: Removal, run: str) -> ChangeRecord:
-    """Return the record that `removal` was made.
+    """Return the record from which an undo restores the ledger's entry after `removal`.
 
-    From this record, an undo restores the ledger's entry. For the resource itself, `save_changes` writes a second.
+    It has `Change.NONE`. The record from which the resource itself is restored is written by `save_changes`.
     """
     entry = replace(removal.entry, claims=(removal.claim,), attributes=None, original=None, kept="", run=run)
     return ChangeRecord(change=Change.NONE, entry=entry, previous=removal.entry, is_removal=True)
@@ -179,6 +180,7 @@ def save_changes(ledger: Ledger, run: str, route: JsonObject, changes: Iterable[
         before = own_attributes(resource.before) or {}
         after = own_attributes(resource.after)
         secret = tuple(sorted({*removal.entry.secret, *DIGESTS.intersection(before)}))
+        # A user other than root could forge the undo data, so note who has reported it (see `trust`).
         reporter = {"users": [claim.limited_user]} if claim.limited_user else {}
         undo_data_digest = store_undo_data(ledger.codec, {**resource.kept, **reporter}, secret, transaction)
         entry = replace(record.entry, claims=(claim,), attributes=after, secret=secret)

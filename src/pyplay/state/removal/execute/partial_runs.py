@@ -138,7 +138,7 @@ class PartialRuns(Observer):
         return context.failed_hosts.out_of_run.intersection(hosts)
 
     def before_handlers(self, hosts: Collection[str]) -> Selects:
-        """Give the handlers of `hosts` the variables that are known, and return what selects the tasks to run first."""
+        """Set the variables that the handlers of `hosts` read, and return a filter for the tasks to run first."""
         if not self._recording:
             return self.setting_variables(hosts)
         recorder, store = self.workers().context.recorder, self.project.store
@@ -149,9 +149,9 @@ class PartialRuns(Observer):
         return lambda _task: False
 
     def setting_variables(self, hosts: Collection[str], *, is_first: bool = False) -> Selects:
-        """Return what selects the tasks that set the variables of the handlers of `hosts`.
+        """Return a filter for the tasks that set the handlers' variables, and fake the results of the other tasks.
 
-        If their run `is_first`, no removal has been made yet.
+        `is_first` says that no removal has been made yet.
         """
         recorder, changed = self.workers().context.recorder, self._changed_variables()
         # The tasks that change a host do not run, so make up the results that `when: sites is changed` reads.
@@ -160,7 +160,8 @@ class PartialRuns(Observer):
                 recorder.write(host, "set_facts", {name: {"changed": (host, name) in changed, "failed": False}})
         # A command may fail once its program has been removed, so the result from before the removals is kept.
         with_commands = is_first or not self.prepared.issuperset(hosts)
-        # What `pre_tasks` have found before the drain must still be there for `post_tasks`.
+        # Run no `post_tasks` here, and `pre_tasks` only the first time. What those found before the drain must still be
+        # there for `post_tasks`.
         plays = [play for play in self.plays if play.address in self.with_sections]
         skipped_blocks = [block for play in plays for block in play.post_tasks]
         if not is_first:
@@ -219,7 +220,8 @@ class PartialRuns(Observer):
             kind = "handler" if is_handler else "task"
             failure = f"The {kind} {name} failed on {result.host}{self.describe_failure(result)}"
             self._remover.reporter.print_line(failure)
-            if is_given_up:  # that fails a prune, but not an undo
+            # The handler needs something that was removed, and is dropped. That fails a prune, but not an undo.
+            if is_given_up:
                 is_final = self._recording is not None
             else:
                 is_rescued = iterator.state(result.host).guarded

@@ -60,7 +60,7 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
 
 
 def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `removals`. One that restores a file gets the earliest state that a change to it or its lines has saved."""
+    """Yield `removals`. One that restores a file gets `found`: its content and readers before the first change."""
     restored = {each.key for each in removals if each.key.kind == "path" and each.disposition is Disposition.RESTORE}
     states: defaultdict[Key, list[str]] = defaultdict(list)
     for removal in removals:
@@ -69,15 +69,17 @@ def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
             states[file] += (each[FOUND] for each in saved if FOUND in each)
     for removal in removals:
         earliest = min(states.get(removal.key) or [""])  # these sort by time
+        # Each state is a line of tab-separated `FOUND_FIELDS`. The file keeps its `found` if none was saved.
         fields = earliest.split("\t")
         is_known = len(fields) == len(FOUND_FIELDS)
         yield replace(removal, found=dict(zip(FOUND_FIELDS, fields, strict=True))) if is_known else removal
 
 
 def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[tuple[Key, Removal]]:
-    """Yield the `removals` that would widen a path's mode to what a command gave it, changed so that they do not.
+    """Yield a corrected removal for each path that would get back the wider mode which a command gave it.
 
-    A command may generate a key that everyone can read, and a `file` task then protect it. The key outlives both.
+    For example, a command generates a key with mode 0644, and a `file` task sets 0600. The key outlives both tasks, so
+    it must keep 0600.
     """
     observed = cache(partial(ObservedFiles, ledger))
     for removal in removals:
@@ -102,6 +104,7 @@ def _with_reason_for_mode(removal: Removal) -> Removal:
 
 def _with_services(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> list[Removal]:
     """Return `removals`, adjusted for the services whose package or unit file goes."""
+    # `units` has the services that the host reports as defined by a package or file that goes.
     services_losing_unit = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
     removals = [_as_stop(each) if each.key in services_losing_unit else each for each in removals]
     stopping = {each.key for each in removals if new_service_state(each) == "stopped"}
@@ -134,7 +137,7 @@ def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, R
 
 
 def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `removals` so that nothing counts as left in place in a directory that goes with its data."""
+    """Yield `removals`. A resource is not reported as left if its directory is removed with all its contents."""
     cleared = {removal.key for removal in removals if removal.changes and removal.probe.contents}
     for removal in removals:
         above = needs_of(removal.key.id, ()) if cleared and removal.remains else ()
@@ -167,7 +170,7 @@ def _with_running_units(removal: Removal, outcomes: Mapping[Key, RemovalAnswer],
 
 
 def _as_stop(service: Removal) -> Removal:
-    """Return the removal of a service whose unit goes. It is stopped first, which records its state for an undo."""
+    """Return the removal of a service whose unit goes. One that would be left is stopped, so an undo has its state."""
     if not service.remains:
         return service
     rule, reason = replace(service.rule, remove={"state": "stopped"}), "it is removed along with its unit file"
@@ -175,7 +178,7 @@ def _as_stop(service: Removal) -> Removal:
 
 
 def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
-    """Return `removal` with what may be shown of its diff. Only the text of a task without secrets is safe."""
+    """Return `removal` with its diff masked. A file whose text may be secret is added to `secret_files`."""
     if not removal.probe.diff:
         return removal
     files = remover.project.secret_files
@@ -194,8 +197,8 @@ def _staying_dependents(
 ) -> Mapping[Key, LedgerEntry]:
     """Return the entries that stay in the ledger, and that need the resource of one of `removals`.
 
-    A host may answer that another resource needs the one to be removed, as with packages. That one is then kept
-    for the other's sake, and can go with it later.
+    A host may answer that another package needs the one to be removed. If that other package stays in the ledger, the
+    removal becomes a `KEEP` that is tied to it.
     """
     dependents_by_key = {
         removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes

@@ -27,6 +27,7 @@ def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) 
     removals = _with_unpacked_contents(remover.ledger, removals)
     probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
     refused = {each.key for each in probed if _is_needed_to_log_in(each)}
+    # If the host refuses to delete a path that pyplay has changed, restore it instead.
     refused |= {each.key for each in probed if _is_refused(each) and _was_changed(each)}
     if refused:  # the other removals may depend on these
         removals = [_without_deleting(each) if each.key in refused else each for each in removals]
@@ -74,9 +75,10 @@ def _with_probed_advice(remover: Remover, removals: Sequence[Removal]) -> list[R
 
 
 def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
-    """Return `removals`, of which none restores a text that a task had declared, such as a rotated password.
+    """Return `removals`, changed so that none restores an old text of the playbook, such as a rotated password.
 
-    Up to 0.9, such a text was saved as the original. Only the change records of those runs show where it came from.
+    Up to 0.9, such a text was saved as the file's original. Only the change records of those runs, which have no
+    `revision`, show where it came from.
     """
     former_texts: dict[Key, object] = {}
     for removal in removals:

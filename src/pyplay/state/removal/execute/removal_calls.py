@@ -116,7 +116,8 @@ class RemovalCall:
         # Filled while the removals are made.
         self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that are restored so far
         self._user_directories: dict[str, dict[str, str]] = {}  # by scope
-        self._unrestored_services: dict[Key, tuple[Remote, UndoByModule]] = {}  # although their calls succeeded
+        # The services that are not in their former state although their calls succeeded. See `_service_failure`.
+        self._unrestored_services: dict[Key, tuple[Remote, UndoByModule]] = {}
         self._is_retrying = False  # whether all removals have had their first attempt
         self._simulated_users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
@@ -150,7 +151,7 @@ class RemovalCall:
             has_progressed = any(answer.is_complete for answer in answers)
 
     async def _service_failure(self, removal: Removal) -> RemovalAnswer | None:
-        """Return a failure if the service of `removal` is still not restored, now that all removals are made.
+        """Repeat the call of a service that is still not restored after all removals. Return a failure if that fails.
 
         A socket or a timer starts a stopped service again, until its own unit or its package is gone.
         """
@@ -168,7 +169,7 @@ class RemovalCall:
         return None
 
     async def _log_in_ahead(self, connect: DirectAccess) -> None:
-        """Become each user that the removals need while that still works, and keep those sessions."""
+        """Open a session as each user that the removals need, and keep it, since a removal may end the login."""
         connect.keeps_login = True
         distinct_routes = {dumps(removal.claim.route): removal.claim.route for removal in self._removals}
         for route in distinct_routes.values():
@@ -224,6 +225,7 @@ class RemovalCall:
         """
         first = removals[0]
         route = safe_route(self._ledger, first)
+        # `trust` has found no user as whom the undo data is safe to use.
         if route is None:
             reason = "cannot be undone: part of the undo data comes from a task run as another user, and is not trusted"
             return [RemovalAnswer(Status.LEFT, reason)]
@@ -292,6 +294,7 @@ class RemovalCall:
         # The probe found the path missing, so a file there now is from the script of a reinstalled package.
         if removal.key.kind == "path" and removal.key.id in self._recreated and self._reinstalled and not self._check:
             item["force"] = True
+        # For some kinds, options of the task decide how the resource is removed. The undo module takes them as text.
         if names := kind_of(removal.key.kind).removal_options:
             arguments = self._arguments(removal) or {}
             given = {name: arguments[name] for name in names if arguments.get(name)}
@@ -325,6 +328,7 @@ class RemovalCall:
         declaration = None
         if traits_of(module).is_third_party:
             declaration = cast("TaskRemote", connect(removal.claim.route)).declaration(module)
+        # Several tasks may have named this resource. Revert it with the arguments of the one that created it.
         if declaration and not declaration.by_id:
             others = (claim for claim in removal.claims[1:] if claim.present and claim.module == module)
             calls = [arguments, *filter(None, (self._ledger.arguments(claim.arguments) for claim in others))]
@@ -360,10 +364,12 @@ class RemovalCall:
             looked_in = await place_of(remote, removal.claim.module, arguments)
             undo_data_of_all_runs = json.loads(self._ledger.content(removal.entry.kept) or "{}")
             made_in = undo_data_of_all_runs.get(PLACE)
+            # `looked_in` is None if the module cannot report its account, and "" if the cloud has not answered.
             if looked_in is not None and (not looked_in or looked_in != made_in):
                 return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)
         if self._check and removal.key.kind == "htpasswd_user" and outcome.status is Status.DONE:
-            # A file that pyplay created is removed only if it is empty by then.
+            # Let the host simulate the removal, so that it knows whether the file will be empty. A file that pyplay
+            # created is removed only then.
             await self._remove_by_undo_module(remote, [{"kind": "htpasswd_user", "id": removal.key.identity}])
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._simulated_users.append(removal)
@@ -391,7 +397,8 @@ class RemovalCall:
                 return refusal
 
         has_restored_unit = False
-        if links:  # disabling a unit that `systemctl link` has added deletes the unit itself
+        # Restore the link to the unit file first. Disabling a unit that `systemctl link` added has deleted that link.
+        if links:
             definition = await set_links("definition")
             has_restored_unit = definition.status is Status.DONE
             if not definition.is_complete or (has_restored_unit and self._check):
@@ -405,6 +412,7 @@ class RemovalCall:
         is_changed = outcome.status is Status.DONE or has_restored_unit
         was_enabled = (removal.entry.attributes or {}).get("enabled") and not (removal.former or {}).get("enabled")
         linking = outcome
+        # After a change, restore all saved links. Otherwise only delete those whose unit file is gone.
         if links or was_enabled:
             linking = await set_links("all" if links and is_changed else "dangling")
         if not linking.is_complete:
@@ -425,7 +433,7 @@ class RemovalCall:
     async def _with_remaining_home(
         self, remote: Remote, removal: Removal, changes: Sequence[Resource], outcome: RemovalAnswer
     ) -> RemovalAnswer:
-        """Return the `outcome` of removing a user, with the path and owner of its home if that remains."""
+        """Return the `outcome` of removing a user. If its home remains, name that, and record it in the ledger."""
         user = next(each.before for each in changes if each.id == removal.key.id) or {}
         item = {"kind": "home", "id": removal.key.identity, "home": user.get("home", "")}
         [answer] = await self._remove_by_undo_module(remote, [item])
@@ -465,6 +473,7 @@ class RemovalCall:
             if removal.is_implied or self._check:
                 return RemovalAnswer(Status.DONE)
             return await call.repeat(remote)
+        # `refreshing` has the options that update the package lists. The first attempt may have failed on old lists.
         refreshing = kind_of(removal.key.kind).refreshing(bare_name(removal.claim.module))
         if refreshing and self._is_retrying and not removal.is_implied:
             await remote.module(removal.claim.module, refreshing)
@@ -472,7 +481,8 @@ class RemovalCall:
         if not outcome.is_complete:
             return outcome
         id_ranges = None if self._check else undo_data_of(self._ledger, removal).get("subordinate_ids")
-        if id_ranges is not None:  # it is a user
+        # Only a user has these ranges of subordinate IDs. It needs a second call, and the ranges restored.
+        if id_ranges is not None:
             completed = await call.repeat(remote)  # useradd ignores the expiry date of a system account
             if id_ranges and completed.is_complete:
                 [completed] = await self._remove_by_undo_module(remote, [self._item(removal)])
@@ -495,7 +505,7 @@ class RemovalCall:
             if not saved:
                 return [*outcomes, outcome_of(answers[0])]
             answered = zip(removals[len(outcomes) :], saved, strict=False)
-            # A rollback also restores what a newer revision has deleted. That destroys nothing.
+            # A rollback also recreates deleted resources. That destroys nothing, so it needs no undo data.
             done = ((each, answer) for each, answer in answered if answer["status"] == Status.DONE and not each.returns)
             changes = [(each, change_in(answer, each)) for each, answer in done]
             save_changes(self._ledger, self._run, route, changes)
@@ -562,6 +572,7 @@ async def _run_actions(
     for action in actions:
         if complaint := await connect.act(action, ledger):
             complaints += (complaint,)
+            # `goes_on` is set by `ignore_errors` or `on_failure: continue`.
             if not action["goes_on"]:
                 return complaints, True
     return complaints, False

@@ -89,7 +89,7 @@ def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
 
 
 def with_notified_names(removals: Iterable[Removal]) -> list[Removal]:
-    """Return `removals`, each with the names that its tasks notify as `unnotified`."""
+    """Return `removals`, each with the names that its tasks notify in `unnotified`: shown, but not yet to be run."""
     named: list[Removal] = []
     for removal in removals:
         names = tuple(dict.fromkeys(name for claim in _notifying_claims(removal) for name in claim.notify))
@@ -100,7 +100,7 @@ def with_notified_names(removals: Iterable[Removal]) -> list[Removal]:
 def with_handlers(
     project: Project, plays_by_host: Mapping[str, Sequence[str]], removals: Sequence[Removal]
 ) -> list[Removal]:
-    """Return `removals` with the `handlers` that they notify. A name that no play of the host has is `unnotified`."""
+    """Return `removals` with the `handlers` that they notify. Names that no play handles stay in `unnotified`."""
 
     @cache
     def handlers_of(address: str) -> Handlers:
@@ -128,7 +128,7 @@ def with_handlers(
 
 
 def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
-    """Return `removals` with the handlers of their tasks, in whichever play those are."""
+    """Return `removals` with the handlers of their tasks. The play is given as "", so that all plays are searched."""
     result: list[Removal] = []
     for removal in removals:
         handlers = tuple((claim.host, "", name) for claim in _notifying_claims(removal) for name in claim.notify)
@@ -137,7 +137,7 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
 
 
 def with_handlers_unless_warned(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the `removals` of a whole destroy with their handlers, except on a machine with a lockout warning."""
+    """Return the `removals` of a whole destroy with their handlers, unless the user was warned of a lockout there."""
     warned_of = {removal.machine for removal in removals if removal.probe.may_lock_out}
     return [each if each.machine in warned_of else with_all_handlers([each])[0] for each in removals]
 
@@ -224,6 +224,7 @@ class RemovalHandlers:
             self._store.adopt(host, handlers.values())
         self._save(planned)
 
+        # A file that a handler such as postmap must still read goes after the handlers.
         late_keys = set["Key"]() if self._is_deferring else read_by_handlers(removals)
         after_handlers = [removal for removal in removals if removal.key in late_keys]
         done_before = len(remover.recorder.done)
@@ -234,6 +235,7 @@ class RemovalHandlers:
         changed_machines = {removal.machine for removal in done}
         notifying = [*done, *manually_reverted, *(each for each in after_handlers if each.machine in changed_machines)]
         keep_work_of(notifying)
+        # Of the handlers stored above, keep only those that a completed removal notifies, or that were waiting before.
         due = pending_of(notifying, batch.rollout, earlier)
         for host, handlers in planned.items():
             for key in handlers.keys() - due.get(host, {}).keys() - self._waiting[host].keys():
@@ -298,7 +300,10 @@ class RemovalHandlers:
         return failed
 
     def _deferred(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> dict[str, set[str]]:
-        """Return the keys of the `due` handlers that stay pending, by host."""
+        """Return the keys of the `due` handlers that stay pending, by host.
+
+        This tests new logins. A host that refuses one runs its handlers now, since no later apply could reach it.
+        """
         deferred: defaultdict[str, set[str]] = defaultdict(set)
         if self._is_deferring:
             deferred.update((host, set(handlers)) for host, handlers in due.items())
@@ -328,6 +333,7 @@ class RemovalHandlers:
             )
 
     def _warn(self, warning: Diagnostic) -> None:
+        """Show the warning that a handler is dropped because it needs something removed. That fails a prune."""
         if warning.code == "handler-given-up":  # `PartialRuns` reports all else
             self.runs.is_giving_up = True
             self._remover.project.warn(warning)
@@ -360,7 +366,7 @@ def with_playbooks(project: Project, playbooks: Sequence[str]) -> Project:
 
 
 def _may_be_named_in_errors(removal: Removal) -> bool:
-    """Whether a handler whose error contains the name of the resource of `removal` has failed for lack of it.
+    """Whether a handler's error that contains the name of the removed resource shows that the handler needs it.
 
     A package's dependency may have a common word as its name, such as `file`. So it counts only if the name of the
     package begins with that of the dependency, as `nginx-light` does with `nginx`.

@@ -72,6 +72,7 @@ class RemovalRecorder:
     def _transaction(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
         view = prefetched(self._ledger, Selection(scopes=[scope], documents={OBSERVED.key(scope)}))
         transaction = transaction_of(view.entries(scope), completed, self.run, self._update_entry)
+        # Files that are reverted now no longer count as observed files.
         changed = [removal for removal, _ in completed if removal.changes]
         observed = ObservedFiles(view, scope)
         observed.drop_reverted((each.key.id.file for each in changed), (each.claim for each in changed))

@@ -1,8 +1,8 @@
 """Record the pending work, other than handlers, that removals leave.
 
-For example, a `command` task with `when: rules is changed` loads a firewall's rules. Once their file is reverted,
-that load is pending, so the next apply reports the file's task as changed. The other kind is a service that keeps
-running without its unit file, and has yet to be stopped.
+One kind is a "load". For example, a `command` task with `when: rules is changed` loads a firewall's rules. Once their
+file is reverted, that load is pending, so the next apply reports the file's task as changed. The other kind is a
+service that keeps running without its unit file, and has yet to be stopped.
 """
 
 from __future__ import annotations
@@ -62,13 +62,13 @@ class RemovalWork:
         return keep_only
 
     def discard_unneeded_loads(self, removals: Iterable[Removal]) -> None:
-        """Drop the pending loads of the changes that `removals` have undone. No task has loaded those changes."""
+        """Drop the pending loads of the changes that `removals` have undone, if no task ever loaded those changes."""
         for claim in (claim for removal in removals for claim in removal.claims):
             if task_key(claim.address) not in self.loaded:
                 self._store.discard(claim.host, load_work(claim.address, claim.item, claim.shown_name))
 
     def report(self, hosts: Collection[str]) -> None:
-        """Print the work that is pending on `hosts`, and tell the status."""
+        """Save, log and print the work that is pending on `hosts`, without the services that have stopped since."""
         discard_ended_units(self._remover.project, self._remover.ledger, self._store, hosts)
         self._store.save()
         self._store.log_other_work(hosts)

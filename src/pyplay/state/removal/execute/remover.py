@@ -142,7 +142,8 @@ class Remover:
             name: RemovalCall(self.ledger, group, self.recorder.run, check=check, diff=diff)
             for name, group in requested.items()
         }
-        if not (check or self.undoes_lockout):  # scan each machine before its first change
+        # Scan the watched directories before a machine's first change, so that its baseline can be updated afterwards.
+        if not (check or self.undoes_lockout):
             routes = {name: [removal.claim.route for removal in group] for name, group in requested.items()}
             scanners = self.baselines.first_scanners(routes)
             calls |= {name: partial(scanner.before, calls[name]) for name, scanner in scanners.items()}
@@ -174,7 +175,8 @@ class Remover:
         self.recorder.run = "" if undoes else project.run_id
         # A prune is part of an apply, which already has the run's id and its record in the history.
         name = "" if operation == "prune" else project.run_id
-        # An undo counts as partial from its start. The `amend` below drops that mark if it has finished.
+        # An undo counts as partial from its start, and the `amend` below drops that mark if it has finished. A prune or
+        # destroy names the run under which its changes are recorded.
         link = RunFields(partly_undoes=undoes) if undoes else RunFields(records_as=self.recorder.run)
         run = with_fields(new_run(stack, operation, name, **origin_of_run(project.settings, project.request)), **link)
         self.ledger.write(Transaction(put=[run]))
@@ -213,7 +215,8 @@ class Remover:
             if removal.disposition is Disposition.FAIL:
                 self.reporter.fail()
                 self._stopped.add(removal.machine)
-                reason = "" if removal.is_secret else removal.reason  # a plan of format 5 has it as the host gave it
+                # A saved plan of format 5 has the host's unmasked reason, which may reveal a secret.
+                reason = "" if removal.is_secret else removal.reason
                 self.reporter.history.add_failure(removal, reason or "the resource could not be reverted")
         # On a machine where a probe has failed, the removals that change only the ledger are not recorded.
         groups = by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
@@ -223,7 +226,7 @@ class Remover:
         self.call_machines(chain(*groups.values()), partial(self._record_outcomes, groups), check=False)
 
     def omit_unreachable(self, removals: Iterable[Removal], more_hosts: Iterable[str] = ()) -> None:
-        """Report the `unreachable` hosts among those of `removals` and `more_hosts`, which are in no batch."""
+        """Fail for the unreachable hosts among those of `removals` and `more_hosts`. The batches omit those hosts."""
         omitted = [removal for removal in removals if removal.claim.host in self.hosts.unreachable]
         self.carry_out([removal for removal in omitted if removal.disposition is Disposition.FAIL])
         if hosts := self.hosts.unreachable.intersection(more_hosts).union(self.recorder.hosts_that_missed(omitted)):

@@ -67,7 +67,8 @@ class UndoBatches:
         # By play, the hosts on which it began but did not end. Those may still be drained.
         self._unfinished = {play: set(hosts) for play, hosts in unfinished_of(remover.ledger, run).items()}
         failed = set[str]().union(*self._unfinished.values())
-        if run.rollouts is None:  # its release has recorded no failures in the ledger
+        # A version of pyplay before 0.9 recorded no failures in the ledger, so ask the history.
+        if run.rollouts is None:
             failed |= failed_hosts(run.name) | {task.host for task in pending}
         self._schedule, self._removals = Schedule(rollouts, failed), removals
         self._maybe_drained = [
@@ -81,9 +82,9 @@ class UndoBatches:
         self._make_batches()
 
     def _make_batches(self) -> None:
-        """Set `batches`, and `drained`, which has the hosts whose sections run by the address of their play."""
+        """Set `batches` and `drained`. That maps each play to the hosts on which its sections run."""
         unreachable = self._remover.hosts.unreachable
-        # Without its drain, nothing of a host is undone, even on other machines.
+        # An unreachable host cannot be drained, so none of its changes is undone, not even those on other machines.
         omitted = unreachable if self._drains else set[str]()
         removals = [each for each in self._removals if each.claim.host not in omitted]
         self.batches = self._schedule.batches(removals, self._tasks, unreachable)
@@ -176,6 +177,8 @@ class UndoBatches:
         impossible = [removal for removal in batch.removals if removal.disposition is Disposition.FAIL]
         failed = {removal.claim.host for removal in impossible}  # such a host stays in service, as it is
         hosts = [host for host in batch.hosts if host not in failed]
+        # Record the hosts as unfinished before the drain, so that after a crash another undo can return them to
+        # service.
         unfinished = self._unfinished.setdefault(play.address, set())
         unfinished.update(hosts)
         self._save_unfinished()
@@ -245,9 +248,10 @@ def _section_lines(name: str, pre: Sequence[TaskNeeds], post: Sequence[TaskNeeds
 
 
 def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Removal]:
-    """Return the `removals` that follow the `post_tasks`, since those would overwrite them, and what waits for these.
+    """Return the `removals` that must follow the `post_tasks`, which would otherwise overwrite them.
 
-    An example is a flag file that takes its host out of service. One that notifies a handler must not wait.
+    An example is a flag file that takes its host out of service. The removals that wait for such a file are late too.
+    But a removal that notifies a handler is never late, since the handlers run before the `post_tasks`.
     """
     section = Section(play.post_tasks)
 

@@ -68,6 +68,7 @@ def creating_call(
     Calls that name the same resource may still lead to two servers, through two sockets. `place` says which of them has
     created the resource. Without that record, the calls must agree.
     """
+    # `declaration.place` lists the options that choose the server, such as a socket.
     places = [declaration.place_digest(call, call.get(ENVIRONMENT, {})) for call in calls]
     is_unambiguous = place in places if place else len(set(places)) == 1
     is_located = not declaration.place or is_unambiguous
@@ -82,6 +83,7 @@ def creating_call(
         reason = f"the task that created it may have had another value for one of {', '.join(options)}"
     elif unknown := declaration.unknown_options(call):
         reason = f"with the option {', '.join(unknown)}, the module may remove more than the task created"
+    # The call lists several resources, and cannot be narrowed to this one.
     elif single_call is None and declaration.lists:
         reason = "it stands for several resources, and some may have existed before"
     if reason and not (removal.force or removal.returns):
@@ -143,7 +145,7 @@ class UndoByModule:
             self._granted = set(removal.revoked) or _granted_groups(former, applied, altered)
 
     def _choose_undo_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
-        """Return the options that revert the resource, such as `state: absent`."""
+        """Return the options that revert the resource, such as `state: absent`. This also adds to `_expected`."""
         removal, rule = self._removal, self._removal.rule
         if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
             return self._fill_placeholders(rule.remove)
@@ -153,7 +155,8 @@ class UndoByModule:
         if rule.roll_back:  # the options that install an earlier version
             self._expected = dict(removal.entry.attributes or {})
             return self._fill_placeholders(rule.roll_back)
-        if removal.revoked:  # `_keep_other_groups` fills the list
+        # The user only leaves some groups. `_keep_other_groups` fills in the groups that stay.
+        if removal.revoked:
             return {"groups": list[str]()}
         if self._is_absent:
             return self._recreating_options(former)
@@ -185,6 +188,8 @@ class UndoByModule:
 
     def _recreating_options(self, former: Attributes) -> dict[str, Any]:
         """Return the options that make the resource again, as it was."""
+        # `returns_with` has the options that recreate this kind from its former attributes. Without it, repeat the
+        # call.
         fixed = self._kind.returns_with
         restorable = self._removal.rule.restore
         if fixed is None or isinstance(restorable, bool):
@@ -194,7 +199,7 @@ class UndoByModule:
         return self._fill_placeholders(fixed) | self._kind.returning(options, self._unrestorable, self._undo_data)
 
     def _restoring_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
-        """Return the options that give the `altered` attributes their `former` values. Note those that have none."""
+        """Return the options that give the `altered` attributes their `former` values. Also set `_unrestorable`."""
         rule = self._removal.rule
         known = self._known(former)
         restorable = () if isinstance(rule.restore, bool) else rule.restore
@@ -352,12 +357,14 @@ class UndoByModule:
                 return _not_restorable_yet(failed.quote)
             return failed
         if not probe.result.get("changed"):  # the call would do nothing
+            # The package manager has several versions of this package, as with kernels, and the call removes none.
             if target is not None and "side_by_side" in (target.before or ()):
                 return RemovalAnswer(Status.LEFT, "several versions are installed side by side")
             return RemovalAnswer(Status.GONE)
         affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
         if target is None or affects_others:
             return RemovalAnswer(Status.LEFT, "the module would also change another resource")
+        # The host has marked this as the only firewall rule that lets pyplay in.
         if "admits_login" in target.kept and not removal.force:
             return RemovalAnswer(Status.LEFT, "no other rule admits pyplay's SSH connection", obstacle=Obstacle.CHANGED)
         observed = target.before or {}

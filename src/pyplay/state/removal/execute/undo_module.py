@@ -58,6 +58,7 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "id": identity,
         "module": bare_name(removal.claim.module),
         "implied": removal.is_implied,  # no task has named it, as with a package's dependency
+        # `--with-data` lets the host delete data only for a home, a package, or a resource that is forced.
         "with_data": removal.with_data and (is_home or removal.force or kind == "package"),
         "force": removal.force,
         "existing": removal.existing,
@@ -66,10 +67,13 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "has_handlers": any(claim.notify for claim in removal.claims),
         # What a directory held when the user saw the removal. It stays if it has more.
         "inventory": removal.probe.contents,
+        # `applied` is the state in which pyplay has left the resource, and `former` the state to restore.
         "applied": applied,
         "former": former,
+        # For a file, its content and readers before the first change. No other content may get more readers.
         "found": removal.found,
         "recorded_file": _recorded_file(entry),
+        # For a path that a newer archive has overwritten, the content from that archive.
         "unpacked": removal.unpacked,
         "kept": undo_data,
         "creator": creator,

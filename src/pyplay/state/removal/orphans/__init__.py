@@ -15,4 +15,8 @@ Suppose that `bob` is taken out of the list `users`, over which a task loops:
 6. `search` collects the results of all machines, and `causes` names the edit for the plan.
 
 `loaded_tasks` lists the project's tasks for all of these. `memberships` would take bob out of a group that he has lost.
+
+A `Ruling` says whether a claim has ended, and why. An `Evaluation` says how one task went on a host. Of its `reads`,
+the `deciding` ones may be why it omits a resource, and the `guards` are those of its false conditions. A claim
+`is_of_member` if it is on a file from an archive. It then has no evidence of its own.
 """

@@ -108,7 +108,7 @@ class Causes:
         return is_named_alike or Address(claim.address).within_roles in play.role_tasks
 
     def whole_role(self, removal: Removal) -> str:
-        """Return the role of `removal` if its host has lost all of that role, and otherwise ""."""
+        """Return the role of `removal` if the host no longer runs any of that role, and otherwise ""."""
         if removal.advice.evidence == Reason.HOST_HAS_LEFT:
             return next(iter(Address(removal.claim.address).roles), "")
         return self._lost_role(removal.claim)
@@ -134,7 +134,7 @@ class Causes:
         return self._plays[prefix]
 
     def _of_variable(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return the cause if the task is as it was, and one variable alone omits the resource. Otherwise ""."""
+        """Return a cause that names a variable, if the task is unchanged and only that variable can be why. Else ""."""
         coverage = self._coverage
         record = coverage.records.of(entry, claim)
         evaluation = coverage.deciding_evaluation(claim)
@@ -150,6 +150,7 @@ class Causes:
         elif isinstance(task.loop, str):
             # The resource may only have a new name, so its loop item must be gone, too.
             steps = coverage.steps_by_address(claim.host).get(claim.address, ())
+            # Items without a key cannot be told apart, so the item counts as gone only if no step has work to do.
             if claim.item in NO_KEY:
                 has_lost_item = all(step.verdict is Verdict.NONE for step in steps)
             else:
@@ -175,7 +176,7 @@ def _roles_in(addresses: Iterable[str]) -> set[str]:
 
 def _only_variable(evaluation: Evaluation) -> Read | None:
     """Return the read of the user's variable that has decided which resources a task has, if nothing else has."""
-    # A group's variable is noted twice, with its group and with its file.
+    # A group's variable is logged twice, once with its group and once with its file. Count only the second.
     reads = (read for read in evaluation.reads.deciding if not read.source.startswith(read_log.OF_GROUP))
     match [read for read in reads if read.name not in CONSTANTS]:
         case [read] if read.kind == read_log.VARIABLE and read.source not in (read_log.FACT, read_log.MAGIC):

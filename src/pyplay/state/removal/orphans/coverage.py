@@ -158,7 +158,10 @@ class PlanCoverage:
         return self._steps[host]
 
     def reached(self, host: str) -> tuple[set[str], set[str]]:
-        """Return the stable addresses of the tasks that `host` has evaluated, and all addresses that it has entered."""
+        """Return the stable addresses of the tasks that `host` has evaluated, and the addresses that it has entered.
+
+        The second set also has the plays, roles, includes and included files around those tasks.
+        """
         if host not in self._reached:
             addresses = self._trace.by_host.get(host, {})
             self._reached[host] = set(map(stable_address, addresses)), entered_by(addresses)
@@ -219,6 +222,7 @@ class PlanCoverage:
         """
         evaluated, entered = self.reached(claim.host)
         include = self.loaded.include_of(claim.address)
+        # `include.content` is the address of the included file. If the host has entered that, the task itself decides.
         if include is None or include.content in entered:
             return stable_address(claim.address)
         address = include.address
@@ -243,7 +247,9 @@ class PlanCoverage:
         record = self.records.of(entry, claim)
         task_exists = address in self.loaded.addresses
         is_in_play = any(Address(address).is_inside(play) for play in plays)
-        may_have_been_regrouped = record is None or record.regrouped  # by a task, and not by the inventory
+        # `regrouped` says that a task such as `add_host` may have changed the groups in that run. The host may then be
+        # missing from the play only because that task has not run for it now.
+        may_have_been_regrouped = record is None or record.regrouped
         if not doubt and not task_exists:
             doubt = self.tasks_with_doubts(record, claim.sources).missing_tasks or self._empty_role
         elif not doubt and not is_in_play and may_have_been_regrouped:

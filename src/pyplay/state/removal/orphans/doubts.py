@@ -53,7 +53,8 @@ class Doubts:
     """Tracks the variables that depend on host state or incomplete input. `UncertainTasks` adds to them, task by task.
 
     `limit` is the doubt that `--limit` causes. Each attribute holds a doubt, or "" for none. Users see only one, so
-    `doubts.groups or new` keeps the first that was found. Unless `counts_state`, the host's state is no doubt.
+    `doubts.groups or new` keeps the first that was found. `counts_state` is false in an experiment: both of its
+    plans read the same hosts, so the state of those causes no doubt.
 
     Attributes:
         all_variables: Why any variable may lack its usual value.
@@ -112,6 +113,7 @@ class Doubts:
 
     def _about_hosts(self, names: set[str], play: Play) -> str:
         """Return why the variables `names` may list fewer hosts than usual."""
+        # `hostvars` may lack the facts and variables of any host that is excluded, or has failed.
         if "hostvars" in names and (doubt := self._limit or self.play_hosts):
             return doubt
         groups = self.groups or self.regrouping
@@ -124,6 +126,7 @@ class Doubts:
     def _about_variable(self, read: Read, *, has_facts: bool) -> str:
         """Return the doubt about a magic variable or a fact. There is none here about any other variable."""
         name = read.name.removeprefix("ansible_facts.")
+        # pyplay sets a magic variable itself. Those that list hosts are left to `_about_hosts`.
         if read.source == read_log.MAGIC:
             is_certain = name in (*_PLAY_HOSTS, *_GROUPS) or not self._counts_state
             return "" if is_certain else f"`{name}` depends on the command line"

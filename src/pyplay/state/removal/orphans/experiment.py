@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
     from pyplay.state.removal.orphans.trace import Evaluation, Trace
 
-NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
+NO_KEY = ("", "[]")  # the `Step.key` of a loop item that is hidden or has no name
 
 
 class RevisionResult(NamedTuple):
@@ -65,7 +65,10 @@ class Experiment:
         self._results: dict[str, tuple[Mapping[str, RevisionResult], frozenset[Evaluation]]] = {}  # by revision
 
     def settles(self, owners: PossibleOwners, entry: LedgerEntry, claim: Claim, groups: AbstractSet[str]) -> bool:
-        """Whether only the earlier revision declares the resource of `claim`, or else these `groups` for its user."""
+        """Whether the earlier revision declares the resource of `claim`, and the current one surely does not.
+
+        For a user who stays, the question is about its `groups`. The first call for a revision plans it on the hosts.
+        """
         record = self._coverage.records.of(entry, claim)
         runs = (run for run in self._runs if record and run.name <= record.run and claim.host in run.seen)
         revision = next((run.revision for run in runs), "")
@@ -78,6 +81,7 @@ class Experiment:
             return False
         steps = self._coverage.steps_by_address(claim.host).get(claim.address, ())
         is_item_gone = all(step.key != claim.item for step in steps)
+        # The earlier plan may not know the resources of a loop item. It is then enough that the item is gone now.
         has_lost_item = claim.address + claim.item in earlier.undecided and is_item_gone
         is_declared = entry.key in earlier.resources and groups <= earlier.resources[entry.key]
         return (is_declared or has_lost_item) and not self._has_doubt(owners, entry, claim, earlier, new_omissions)
@@ -115,6 +119,7 @@ class Experiment:
                     found.resources.setdefault(report.key, set()).update(watched_groups(report.claim.watched))
                 for resource in step.outlook.declared:
                     found.resources.setdefault(Key(step.scope or host, *resource), set())
+                # `undecided.condition` is set if even the step's `when` is unknown, so that it may not run at all.
                 is_unguarded = not step.undecided.condition and step.outlook.expected is not Expectation.SKIPPED
                 if step.verdict is Verdict.UNDECIDED and is_unguarded and step.key not in NO_KEY:
                     found.undecided.add(step.address + step.key)
@@ -128,13 +133,16 @@ class Experiment:
         earlier: RevisionResult | None,
         new_omissions: frozenset[Evaluation],
     ) -> bool:
-        """Whether the current revision may declare the resource. Without `earlier`, assume its best outcome."""
+        """Whether the current revision may still declare the resource. Without `earlier`, assume the best case."""
         coverage = self._coverage
         remaining = coverage.remaining_doubts(coverage.records.of(entry, claim), claim.sources, new_omissions)
         steps = coverage.plan.hosts.get(claim.host, HostPlan()).steps
+        # An undecided step would manage the resource if it ran now.
         if any(entry.key.id in step.outlook.declared for step in steps):
             return True
         if evaluation := coverage.deciding_evaluation(claim):
+            # The host's state has skipped the claim's loop item, or a task such as `stat` may have found the resource
+            # and so switched its task off.
             is_item_skipped = evaluation in remaining.withheld and claim.item in evaluation.skipped_items
             findings = (step for step in steps if step.address in remaining.findings[evaluation])
             if is_item_skipped or any(_looks_at(step, entry.key.identity) for step in findings):
@@ -157,7 +165,8 @@ def _tasks_with_doubt(remaining: RemainingDoubts, claim: Claim, steps: Iterable[
     """Yield the tasks of the host of `claim` that keep their doubt, and those of its `steps` that do."""
     yield from remaining.from_task_text(claim.host)
     for step in steps:
-        # Such an item has made a call for something else, as `ufw` does for its log level.
+        # A loop item of the claim's module may report no resource because it only changes a setting, such as the log
+        # level of `ufw`. That is no doubt.
         is_item = (step.key or step.keywords.is_private_item) and step.action == claim.action
         is_setting = is_item and step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION)
         if (doubt := doubt_of_step(step)) and not (is_setting or step.outlook.declared):
@@ -165,7 +174,7 @@ def _tasks_with_doubt(remaining: RemainingDoubts, claim: Claim, steps: Iterable[
 
 
 def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: RevisionResult | None) -> bool:
-    """Whether `step` is another item of the task of `claim` or of its include, and has not taken its place."""
+    """Whether `step` is another loop item of the claim's task or include, and so cannot declare the same resource."""
     item = step.address + step.key
     if step.open_ended or (claim.address + claim.item).startswith(item.removesuffix("[]")):
         return False

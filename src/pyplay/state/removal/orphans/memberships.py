@@ -46,7 +46,7 @@ def with_revocations(
 ) -> tuple[list[Removal], list[Removal]]:
     """Return the `removals` of one machine, preceded by one for each user who stays but has to leave groups.
 
-    The second list has the revocations that are not made, although no task declares those memberships any more.
+    The second list has the revocations that lack the evidence to be made. `left_access` reports those memberships.
     """
     orphans = {removal.key: removal for removal in removals if removal.disposition is not Disposition.RELEASE}
     revocations: dict[Key, Removal] = {}
@@ -66,7 +66,9 @@ def with_revocations(
 
         planned = _planned_claims(remover, scope, entry)
         undeclared = _undeclared(scope, entry, planned)
+        # A group that the user has named with `--prune-existing` is revoked even if pyplay has not added it.
         revoked = {each for each in undeclared if existing.has_key(LedgerEntry(key=membership_key(entry, each)))}
+        # Tasks still manage the account.
         if not (orphan or entry.ended):
             revoked |= _surely_undeclared(scope, entry, planned, added)
         elif orphan and orphan.changes:  # restoring the account takes it out of the groups that pyplay has added
@@ -87,6 +89,7 @@ def _added_groups(remover: Remover, user: LedgerEntry) -> set[str]:
     if user.ownership is Ownership.OBSERVED:
         return set()
     gained = groups_of(user.attributes or {}) - groups_of(user.original or {})
+    # For an account that existed before, only the undo data tells pyplay's groups from those that others added.
     if gained and user.ownership is Ownership.ADOPTED:
         undo_data = json.loads(remover.ledger.content(user.kept) or "{}")
         return gained & groups_of(undo_data.get("altered", {}))
@@ -109,7 +112,8 @@ def _surely_undeclared(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[
     if not groups:
         return groups
     conclusive = _conclusive_claims(scope, user, planned, groups)
-    if len(conclusive) < len(user.claims):  # any other group may have come from one of the other tasks
+    # Some tasks have a doubt. Revoke only the groups that a conclusive task has declared, and no other task may.
+    if len(conclusive) < len(user.claims):
         groups &= {group for claim in conclusive for group in watched_groups(claim.watched)}
         groups -= _possibly_declared((claim for claim in user.claims if claim not in conclusive), groups)
     return groups

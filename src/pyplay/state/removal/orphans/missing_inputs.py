@@ -108,7 +108,8 @@ class InputComparison:
 
     def missing_inputs(self, record: ReadRecord | None, inventory_sources: str) -> MissingInputs:
         """Return what is missing compared with the apply of `record`, whose inventory `inventory_sources` identify."""
-        commit = self._git.counterpart(record.checkout) if record else ""  # files deleted since then are not missed
+        # `commit` is this checkout's counterpart of that apply's commit. A file deleted since then is not missing.
+        commit = self._git.counterpart(record.checkout) if record else ""
         earlier_sources = self._sources_to_check(record) if record else {}
         doubts = dict[Read, str]()  # of several doubts about one read, the last is shown
         if record is not None:
@@ -131,14 +132,17 @@ class InputComparison:
                 if source in ("", read_log.PRESENT, read_log.TASK):
                     continue  # it was undefined, or the playbook itself has set it
                 if source not in self._scripts and self._exists(source):
-                    continue  # a shortcut, or the `host_vars` file of each host would be compared with all others
+                    # The file is still there, so it is no missing input. Skipping it here saves comparing the
+                    # `host_vars` file of each host with all others.
+                    continue
             sources[kind, name].add(source)
         return sources
 
     def _doubt(self, now: Read, earlier_sources: Mapping[_Input, set[str]], commit: str) -> str:
-        """Return a doubt if an earlier source of the read `now` is missing, and otherwise ""."""
+        """Return a doubt if a source from which the read `now` once got its value is missing, and otherwise ""."""
         sources = earlier_sources.get((now.kind, now.name))
-        if sources is None:  # it is new, and is checked only because of `_MUST_EXIST`
+        # The earlier apply did not read this. It is a doubt only if it must exist, as a group must, and does not.
+        if sources is None:
             if now.source:
                 return ""
             phrase = self._group_phrase(now.name) if now.kind == read_log.GROUP else _MUST_EXIST.get(now.kind, "")
@@ -227,7 +231,7 @@ class InputComparison:
         return os.path.exists(Path(self._root, path))  # noqa: PTH110  # this never raises
 
     def _state_doubt(self, read: Read) -> str:
-        """Return a doubt if `read` is of files that are not known to be configuration."""
+        """Return a doubt if `read` is of a file that may hold host state: one outside the project, or a managed one."""
         if read.kind not in (read_log.FILE, read_log.FILES):
             return ""
         if read.name.startswith(("/", "~")) and not read.name.startswith(self._own_directories):

@@ -121,6 +121,8 @@ class PossibleOwners:
         step = task.step
         is_own = self._is_task_of(claim, task)
         owner = _Owner(is_other_task=not is_own, name=step.title or step.name, doubt=task.doubt)
+        # From the strictest to the loosest case: the task counts for every resource, for those whose identity ends with
+        # its `dest`, `path` or `name`, or for those whose identity only contains that.
         if is_own or self._may_own_any_resource(task, claim):
             owners.always.add(owner)
         elif _are_similar_modules(step.action, claim.action) and not _names_no_service(step):
@@ -152,18 +154,19 @@ class PossibleOwners:
             return True
         if task.is_unread and self._has_lost_its_include(claim):  # an include of unknown tasks may be the lost one
             return True
-        # The handler of a service is matched by the service's name.
+        # A handler with the same module may be the claim's handler under a new name. A service's handler is excluded,
+        # since it can be matched by the name of its service.
         is_for_service = traits_of(step.action).named_by[:1] == ("service",)
         return claim.handler and step.keywords.handler and step.action == claim.action and not is_for_service
 
     def _may_be_renamed(self, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> bool:
-        """Whether `task` may be the task of `claim` under a new address. One that existed beside it is not."""
+        """Whether `task` may be the task of `claim` under a new address. It is not if the two once coexisted."""
         coverage = self._coverage
         old_address = stable_address(claim.address)
         new_address = stable_address(task.step.address)
         if record is not None:
-            # No read record has the tasks of an include that is never entered, so ask whether that include existed.
-            # This holds only while the old address exists. Otherwise the task may have been moved into the include.
+            # A read record lacks the tasks of an include that was never entered, so ask whether the include itself
+            # existed. If the old address is gone, that proves nothing: the task may have been moved into the include.
             include = task.skipped_include if old_address in coverage.loaded.addresses else ""
             if coverage.existed(task.step.address, record) or (include and coverage.existed(include, record)):
                 return False

@@ -9,7 +9,7 @@ be why the current one does not show a resource that it declares:
       when: force or not key.stat.exists    # `force` was true, and is now false
 
 So a task keeps its doubt if it lacks an input, has failed, was not reached, or is skipped by a condition that reads the
-host. An omission that both revisions make casts no doubt on other tasks or on other items of the loop.
+host. If both revisions skip the same task or loop item, that casts no doubt on other tasks or items.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ class RemainingDoubts(UncertainTasks):
         super().__init__(*args, **options)
 
     def _add(self, evaluation: Evaluation) -> None:
-        """Find the doubt of `evaluation`. Only a missing input or a new omission casts doubt on other tasks."""
+        """Store the doubt of `evaluation`. It spreads only if an input is missing, or the omission is new."""
         task = evaluation.task
         doubts = self._doubts
         play = self._loader.plays[task.play_id]
@@ -69,6 +69,7 @@ class RemainingDoubts(UncertainTasks):
             self.withheld.add(evaluation)
             is_new = evaluation in self._new_omissions
             spreads = spreads or is_new
+            # If both revisions skip the same loop items, the task keeps no doubt about its other items.
             if is_new or not evaluation.skipped_items or evaluation.unfinished is Verdict.FAILURE:
                 doubt = _WITHHELD
             if is_new and evaluation.unfinished is Verdict.FAILURE:
@@ -90,7 +91,9 @@ class RemainingDoubts(UncertainTasks):
             return self._has_state(evaluation.reads.deciding)
         if evaluation.is_skipped or evaluation.reads.false_conditions:
             guards = evaluation.reads.guards
-            depends_on_items = not guards or LOOP_ITEM in guards  # without a false condition, the loop is empty
+            # A condition that reads the loop item depends on all that the loop has read. So does an empty loop, which
+            # has no false condition.
+            depends_on_items = not guards or LOOP_ITEM in guards
             has_findings = findings if depends_on_items else self._findings_in(guards, task)
             return bool(has_findings) or self._has_state((*guards, *self._recorded_reads(evaluation)))
         return bool(findings) and task.kind in INCLUDES and task.loop is None  # a result has chosen the file
@@ -123,6 +126,7 @@ class RemainingDoubts(UncertainTasks):
         variables = {*names_set_by(task), *self._trace.variables.get(task, ())}
         if task.register or findings or self._has_state(reads):
             self._state_variables |= variables
+        # The result of a task that has asked the host, such as `stat`, goes into the variables that it sets.
         is_finding = traits_of(task.resolved_action).contacts_host and not evaluation.is_skipped
         for name in (*variables, *self._trace.facts_by_task.get(task, ())):
             self._findings_by_variable[name] |= findings | ({task.address} if is_finding else set())

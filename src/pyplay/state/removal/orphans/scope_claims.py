@@ -173,10 +173,12 @@ class ScopeClaims:
         # not part of this plan.
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return None
+        # The recorded task had `prevent_destroy`, and no planned task states that rule for the resource.
         has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and name not in self._with_protect_rule
         if has_lost_rule and self._is_managed_elsewhere(entry, claim):
             return None  # the resource stays anyway, and dropping this claim would silently lift its protection
-        if 0 < len(claim.along) < _MAY_BE_SAMPLE:  # an implied claim, as explained above
+        # An implied claim whose `along` is complete, as explained above.
+        if 0 < len(claim.along) < _MAY_BE_SAMPLE:
             return Ruling(has_ended=True, reason="")
         if claim.along and name.kind == "package" and stable_task_of(claim) in self._tasks_with_dropped_packages:
             return Ruling(has_ended=True, reason="")
@@ -211,7 +213,7 @@ class ScopeClaims:
         return evidence
 
     def _is_settled(self, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether an `Experiment` has removed the doubt about `claim`."""
+        """Whether an experiment removes the doubt about `claim`. This may plan an earlier revision on the hosts."""
         key = entry.key, claim.order
         if key not in self._settled:
             self._settled[key] = self._experiment().settles(self.owners, entry, claim, set())
@@ -233,6 +235,7 @@ class ScopeClaims:
         """Whether the plan, or a task of another playbook or host, manages the resource besides `claim`."""
         key = entry.key, claim.stack, claim.host
         if key not in self._claimed_by_others:
+            # A claim that has `prevent_destroy` itself does not count, since it keeps the protection in force.
             others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
             without_rule = (other for other in others if not other.lifecycle.get(PREVENT_DESTROY))
             self._claimed_by_others[key] = any(other.present for other in without_rule)
@@ -292,6 +295,7 @@ def _sources(step: Step) -> Iterator[str]:
     """Yield the paths on the host that the resources of `step` are made from, or that its `creates` looks for."""
     creates = (step.arguments or {}).get("creates")
     for resource in step.resources:
+        # A resource relies on its `reads` if it exists after the step. A mere read counts only for `creates`.
         is_needed = creates if resource.change is Change.READ else resource.after is not None
         if kind_of(resource.id.kind).needs_its_reads and is_needed:
             yield from (path.rstrip("/") for path in resource.reads)

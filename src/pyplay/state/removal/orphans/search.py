@@ -61,6 +61,7 @@ def search_ledger(
     kept_for_doubt: list[Removal] = []
     left_memberships: list[Removal] = []
     undecided: set[str] = set()  # the names of tasks
+    # The claims that no task declares any more. The apply records them, so that later plans know them as old.
     undeclared: list[ClaimId] = []
     left = 0  # the number of resources that earlier prunes have left
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
@@ -140,7 +141,7 @@ def _covered_scopes(remover: Remover, stack: str, acted_on: Collection[str]) -> 
 def _removals_in_scope(
     remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry], existing: ExistingResources
 ) -> tuple[list[Removal], list[Removal]]:
-    """Return the removals for the ended claims among `entries`, as `with_revocations` completes them."""
+    """Return the removals for the ended claims among `entries`, and the group memberships that are not revoked."""
     project = remover.project
     decided: list[Removal] = []
     if in_scope.has_ended_claims():
@@ -176,11 +177,11 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
 
 
 def _with_commands(remover: Remover, staying: Sequence[Removal], existing: ExistingResources) -> Iterator[Removal]:
-    """Yield those of `staying` that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
+    """Yield the kept resources that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
 
-    An observed resource gets no such line, and is yielded only if it grants access, or is among the `existing` ones.
-    But it keeps what it needs, as `~/.profile` keeps its owner's account. So the first line that it would block names
-    it, too. That drops its claim, and leaves it on the host.
+    A pre-existing resource gets no such line. It is yielded only if it grants access, or `--prune-existing` names it.
+    But its claim may block another removal, as that of `~/.profile` keeps its owner's account. So the account's command
+    names the file too, which drops the file's claim and leaves it on the host.
     """
     unchanged = (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED)
     yield from (kept for kept in unchanged if existing.has(kept.entry) or grants_access(remover.ledger, kept.entry))
@@ -198,7 +199,7 @@ def _with_commands(remover: Remover, staying: Sequence[Removal], existing: Exist
 
 
 def _explained(project: Project, in_scope: ScopeClaims, removal: Removal) -> Removal:
-    """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
+    """Return `removal` with the reason why its claim has ended, and a command if it stays only for a task's use."""
     is_kept_without_claim = removal.disposition is Disposition.KEEP and removal.new_claim is None
     if is_kept_without_claim and removal.key.id in in_scope.planned.used:
         removal = removal.with_advice(command=removal_command(project.request, [removal.entry]))

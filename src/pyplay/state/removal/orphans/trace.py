@@ -103,7 +103,8 @@ class Trace:
             self.flushed_early.update((host, self._rolling_play) for host in hosts)
 
     def add_result(self, task: Task, result: TaskResult) -> None:
-        """Record a result."""
+        """Record the evaluation that `result` shows, and the names of the variables and facts that it sets."""
+        # If a task notifies after a flush, handlers still run at the end of the play, so the flush was not early.
         if self._rolling_play and task.notify and task.kind is TaskKind.TASK and task.address not in self._outer_tasks:
             self.flushed_early.discard((result.host, self._rolling_play))
         verdicts = {step.verdict for step in steps_of(result)}

@@ -195,7 +195,7 @@ class UncertainTasks:
             self._doubt_fallbacks(evaluation, doubt_about)
 
     def _doubt_fallbacks(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> None:
-        """Doubt what the tasks of an include set, if it may have run by accident.
+        """Doubt the variables that the tasks of an include set, if it may have run only because an input is missing.
 
         `when: port is undefined` may be true only because `-e port=…` was forgotten.
         """
@@ -256,9 +256,10 @@ class UncertainTasks:
         if evaluation.unfinished is not None:
             return _UNFINISHED[evaluation.unfinished]
         traits = traits_of(task.resolved_action)
+        # A `run_once` task that sets variables runs on the first host, and `--limit` may have made that another one.
         sets_variables = traits.layer in ("set_facts", "include_vars") or traits.regroups
         if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
-            return self._limit  # another host than usual may have run it
+            return self._limit
         recorded = self._recorded_reads(evaluation)
         # `deciding` has the reads that may omit a resource, and `options` those that may go into its name.
         return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
@@ -266,7 +267,8 @@ class UncertainTasks:
     def _recorded_reads(self, evaluation: Evaluation) -> Iterator[Read]:
         """Yield what the false conditions of `evaluation` read during the apply, according to the ledger.
 
-        Jinja stops at the first false operand of `version and not installed.stat.exists`.
+        Jinja stops at the first false operand. Once `version` is false, `version and not installed.stat.exists` no
+        longer reads the host's state, so only the ledger shows that the condition depends on it.
         """
         false_conditions = evaluation.reads.false_conditions
         return (read for condition, read in self._recorded_conditions if condition in false_conditions)
@@ -325,19 +327,22 @@ class UncertainTasks:
                     yield _Candidate(task, _ONLY_IF_NOTIFIED)
             elif task.address in evaluations or task.kind is TaskKind.META:
                 continue  # it was dealt with above, or manages nothing
+            # Another host has run this task for all, or might have done so without `--limit`.
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
                 yield _Candidate(task, self._doubt_of_run_once(task))
             elif not is_in_play:
                 if doubt := self._doubts.patterns[task.play_id]:
                     yield _Candidate(task, _NOT_TARGETED.format(doubt))
-            elif task.role is None or _role_use(task) not in role_uses:  # a role that is listed twice runs once
+            # The host is in the play, but has not evaluated the task. That is normal for the second copy of a role that
+            # is listed twice, since such a role runs once.
+            elif task.role is None or _role_use(task) not in role_uses:
                 include = self._loaded.include_of(task.address)
                 # If the host has not entered its file, the task has a doubt only if the include itself has one.
                 if include is None or include.content in entered or was_cut_short:
                     yield _Candidate(task, Reason.NOT_REACHED)
 
     def _doubt_of_run_once(self, task: Task) -> str:
-        """Return the doubt of a `run_once` task on the hosts that did not run it."""
+        """Return the doubt of a `run_once` task on the hosts that did not run it. A disabled task has none."""
         if self._limit:
             return self._limit
         evaluations = [evaluation for evaluation in self._trace.evaluations if evaluation.task is task]

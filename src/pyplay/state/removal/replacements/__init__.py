@@ -9,4 +9,9 @@ Suppose that a task with an `id` makes a directory, and its `path` is edited fro
 
 `forced` is for a resource that is recreated under the same name: with `--replace`, if it is tainted, or if
 `replace_triggered_by` fires. That is allowed only if later steps recreate everything that is removed with it.
+
+A `Replacement` either `renames`, so that old and new resources have different identities, or is forced. With
+`Change.REPLACE` it `removes_first`, just before its step. With `CREATE_THEN_REMOVE`, the old resources go after all
+tasks. With `UPDATE`, nothing is removed, and the step is only applied again. It `surely_removes` unless it depends on a
+trigger that may not fire.
 """

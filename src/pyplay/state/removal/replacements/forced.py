@@ -61,6 +61,7 @@ class ForcedReplacements:
         keys = [Key(scope, *name) for name in sorted(requested.resources)]
         if all(key in self._chosen_removals for key in keys):  # as for a file whose directory is replaced
             return replace(requested, change=Change.REPLACE)
+        # `create_before_destroy` needs two resources at once. `SPREAD_FROM` names a task that has passed the rule on.
         if step.lifecycle.get(CREATE_FIRST):
             source = f" (from '{step.lifecycle[SPREAD_FROM]}')" if SPREAD_FROM in step.lifecycle else ""
             return downgrade_to_reapply(
@@ -68,6 +69,7 @@ class ForcedReplacements:
             )
         if step.lifecycle.get("destroy") is False:
             return downgrade_to_reapply(requested, "its task has `destroy: false`")
+        # The roots are the step's own resources. `_with_removals` adds what lies inside them.
         roots = [key.id for key in keys if key in entries and self._can_recreate(number, entries[key])]
         if not roots:
             return downgrade_to_reapply(requested, "this task did not create the resource")
@@ -90,7 +92,8 @@ class ForcedReplacements:
         for removal in removals:
             if obstacle := self._obstacle(number, removal, removed, ending.get(removal.key, ())):
                 return downgrade_to_reapply(requested, obstacle)
-        # A resource that stays may need one that goes, as a file needs its owner. Needed paths do not count.
+        # A resource that stays may need one that goes, as a file needs its owner. Needed paths are not checked here,
+        # since whatever lies inside a removed directory is in `removed` itself.
         non_paths = {name for name in removed if not kind_of(name.kind).is_container}
         for entry in existing:
             if entry.key.id not in removed and not non_paths.isdisjoint(entry.needs):
@@ -105,6 +108,7 @@ class ForcedReplacements:
         """
         step = self._steps[number]
         creator = min(entry.claims, key=lambda claim: (claim.implied, claim.order))  # the oldest that names it
+        # `file` without a `state`, or with `state: file`, only sets attributes and cannot create its path.
         only_adjusts = short_name(step.action) == "file" and (step.arguments or {}).get("state") in (None, "file")
         is_first = self._first_steps.get(entry.key) == number
         return entry.ownership is Ownership.OWNED and creator.action == step.action and is_first and not only_adjusts
@@ -125,7 +129,8 @@ class ForcedReplacements:
         """
         name = describe(removal.entry)
         key = removal.key
-        if removal.disposition is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
+        is_reverted_part = removal.changes and kind_of(key.kind).is_part  # such as a line in a file that goes
+        if not (removal.disposition is Disposition.REMOVE or is_reverted_part):
             return f"{name} is not removed: {removal.reason or 'pyplay did not create it'}"
         option = kind_of(key.kind).number_option  # such as `uid`
         if option and (self._steps[number].arguments or {}).get(option) is None:
@@ -133,6 +138,7 @@ class ForcedReplacements:
         staying = (claim for claim in other_claims(removal.entry, ending) if not claim.implied)
         if any(self._last_steps.get(claim.claimant, -1) < number for claim in staying):
             return f"another task also manages {name}, and would not run afterwards to recreate it"
+        # An implied resource, such as a user's home, is recreated together with the resource that it came with.
         sources = (source for claim in removal.claims for source in claim.along)
         comes_along = removal.is_implied and any(source in removed for source in sources)
         is_recreated = comes_along or self._first_steps.get(key, -1) >= number

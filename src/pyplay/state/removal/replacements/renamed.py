@@ -75,8 +75,9 @@ class RenamedResources:
 
         remaining = (orphan for name, orphan in orphans.items() if name not in all_removed)
         dependents = [orphan for orphan in remaining if _needs_one_of(orphan, all_removed)]
+        # An orphan that needs the old resource blocks the replacement, unless its own task may replace it too.
         for dependent in dependents:
-            if dependent.claim.claimant not in self._step_counts:  # it has no step here that could replace it, too
+            if dependent.claim.claimant not in self._step_counts:
                 note = f"nothing is replaced: the orphan {describe(dependent.entry)} needs the old resource"
                 return Replacement(notes=(note,))
         if why_last := self._reason_to_remove_last(number, removals, dependents):
@@ -109,6 +110,7 @@ class RenamedResources:
             if isinstance(source, str) and source.rstrip("/") in paths:
                 return f"'{later.name}' reads it"
         removes_user = any(removal.key.kind == "user" for removal in removals)
+        # A dependent that does not change is a file that stays, and still has the old user's UID.
         if removes_user and any(not dependent.changes for dependent in dependents):
             return "otherwise the new user could get the old user's UID, and become the owner of that user's files"
         if CREATE_FIRST in step.lifecycle:  # an explicit `false` overrides what the ledger has recorded
@@ -146,6 +148,7 @@ class RenamedResources:
         is_removable = orphan.disposition is Disposition.REMOVE or (
             orphan.has_destroy_false and orphan.disposition is Disposition.FORGET
         )
+        # Loop items with an empty or repeated label cannot be told apart, so the old resource may be another item's.
         is_unlabelled = "[]" in step.address + step.key or self._step_counts[self._tasks[number]] > 1
         ignores_name = not _NAMING_OPTIONS.isdisjoint(step.lifecycle.get("ignore_changes", ()))
         reasons = {

@@ -122,7 +122,8 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     entries = lru_cache(8)(remover.ledger.entries)
     inputs = ReplacementInputs(
         stack=basis.stack,
-        entries=lambda scope: {} if scope in basis.void else entries(scope),  # void: maybe another machine's
+        # The entries of a `void` scope may describe another machine, so nothing is removed because of them.
+        entries=lambda scope: {} if scope in basis.void else entries(scope),
         orphans=by_scope(orphans),
         rules=remover.rules.rule,
         may_replace=tasks.may_replace,
@@ -152,12 +153,13 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
             replacement = _confirm_replacement(
                 step.replacement,
                 probed,
+                # The actions of a destroy run here only if the old resource goes before the new one is created.
                 runs_actions=not step.lifecycle.get(CREATE_FIRST),
             )
-            # A file in a replaced directory has no removal of its own. It relies on that of the directory.
-            # `renames`: the old resources have other identities. `removes_first`: they go just before the step.
-            inside_another = not replacement.renames and replacement.removes_first and not replacement.removals
-            if inside_another and not removed_ids.issuperset(replacement.resources):
+            # A file in a replaced directory has no removal of its own, and relies on that of the directory. If that
+            # removal was withdrawn, the file is not replaced either.
+            is_inside_another = _is_recreation(replacement) and not replacement.removals
+            if is_inside_another and not removed_ids.issuperset(replacement.resources):
                 replacement = downgrade_to_reapply(
                     replacement, "the resource can be removed only together with its parent"
                 )
@@ -174,22 +176,28 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
     return replace(plan, hosts=hosts)
 
 
+def _is_recreation(replacement: Replacement) -> bool:
+    """Whether `replacement` removes resources just before its step creates them again under the same names."""
+    return not replacement.renames and replacement.removes_first
+
+
 def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
     """Return `replacement` updated with `probed`, the results of trying its removals in check mode.
 
     A forced replacement recreates a resource under the same name. If it cannot remove everything, it removes nothing,
-    and the task is simply applied again.
+    and the task is simply applied again. With `runs_actions`, the removals get their `before_destroy` and
+    `after_destroy` actions.
     """
     removals = [probed[removal.key] for removal in replacement.removals]
     if runs_actions:
         removals = with_actions(removals)
     # The old resources that stay on the host: they are not removed, and are not `gone` already.
-    blocked = [removal for removal in removals if not removal.changes and not removal.gone]
-    if not replacement.renames and replacement.removes_first and blocked:  # a forced replacement
-        return downgrade_to_reapply(replacement, _explain_kept(blocked[0]))
+    staying = [removal for removal in removals if not removal.changes and not removal.gone]
+    if _is_recreation(replacement) and staying:
+        return downgrade_to_reapply(replacement, _explain_kept(staying[0]))
     # An old resource that is only forgotten does not stop the replacement. One that is kept, or has failed, does.
-    if stuck := [removal for removal in blocked if removal.disposition is not Disposition.FORGET]:
-        notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(stuck[0])}")
+    if obstacles := [removal for removal in staying if removal.disposition is not Disposition.FORGET]:
+        notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(obstacles[0])}")
         resources = frozenset[ResourceId]() if replacement.renames else replacement.resources
         return replace(replacement, resources=resources, change=Change.UPDATE, removals=(), notes=notes)
     if removals and replacement.renames and not any(removal.changes for removal in removals):
@@ -216,8 +224,9 @@ def _check_replacement(
         )
         # A resource that `destroy: false` leaves on the host needs no protection.
         if removal.changes or not any(claim.lifecycle.get("destroy") is False for claim in claims):
+            # No stack is named below, so `planned_rules` can only add protection. `claims` already have the new rules.
             planned_rules = {removal.key: [step.lifecycle]} if step.lifecycle.get(PREVENT_DESTROY) else {}
-            protections = Protections({removal.key: replace(removal.entry, claims=claims)}, planned_rules, "")
+            protections = Protections({removal.key: replace(removal.entry, claims=claims)}, planned_rules, stack="")
             yield from protections.against(removal.key, f"'{step.name}' at {step.place} would replace")
 
 
@@ -247,7 +256,11 @@ def choose_replacements(
 
 
 def _combine(forced: Replacement | None, renaming: Replacement | None) -> Replacement | None:
-    """Combine a step's forced replacement with the replacement of its earlier, differently named resource."""
+    """Combine a step's forced replacement with the replacement of its earlier, differently named resource.
+
+    The result removes the old, renamed resource. The forced resources could not be removed, so they are only
+    `reapplied`: for certain if `sure`, and otherwise only if one of the `watches` of `replace_triggered_by` fires.
+    """
     if forced is None or renaming is None:
         return forced or renaming
     notes = (*forced.notes, *renaming.notes)

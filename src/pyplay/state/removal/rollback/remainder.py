@@ -59,9 +59,9 @@ def _name_of(goal: Goal) -> str:
 
 
 def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: RevisionPlan) -> Iterator[Leftover]:
-    """Yield the trees in which the runs have changed or deleted files of which the ledger has no record.
+    """Yield the directories whose files the reverted runs have changed or deleted without a record of each file.
 
-    An `emptied` directory does not count if the revision empties it, too.
+    An `emptied` directory was deleted and created again. It does not count if the revision deletes it, too.
     """
 
     def is_removed_by_revision(goal: Goal) -> bool:
@@ -74,6 +74,7 @@ def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Revision
         changed = {each for record in goal.records for each in record.entry.claims[0].watched}
         repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
         options = {option for use in repeated for option, value in (use.step.arguments or {}).items() if value}
+        # A recursive change of owner or mode is reverted only if a `recurse` task of the revision sets all of it again.
         is_set_again = bool(options) and options.issuperset(changed & {"owner", "group", "mode"})
         was_recursive = any("recursive" in each for each in goal.undo_data)
         if goal.has_lost_contents or (was_recursive and not is_set_again):
@@ -91,14 +92,14 @@ def lost_data(goals: Iterable[Goal], remover: Remover) -> Iterator[Leftover]:
 
 
 def missing_handlers(removals: Iterable[Removal]) -> Iterator[Leftover]:
-    """Yield each handler that has loaded a reverted resource, and that the revision lacks."""
+    """Yield each handler that a reverted resource should notify, but that the revision lacks."""
     for removal in (each for each in removals if each.changes):
         for name in removal.notifications.unnotified:
             yield Leftover(removal.claim, f"what the handler '{name}' loaded", "the revision lacks that handler")
 
 
 def unmet_settings(remover: Remover, settings: Sequence[Removal]) -> Iterator[Leftover]:
-    """Read the files of `settings` after the rollback, and yield those that are not in their former state."""
+    """Read the files that third-party modules have changed, and yield those `settings` that were not restored."""
     states = read_states(remover, {each.key: each.claim for each in settings})
     for each in settings:
         state, former = states.get(each.key), each.former
@@ -168,13 +169,15 @@ def unmet_goals(
         if goal.key not in states:  # it cannot be read
             is_met = goal.key in restored or (not goal.is_visible and _is_set_again(goal, entries, planned, run))
         elif states[goal.key] is None and goal.key in restored and goal.records[0].previous is None:
-            # It is missing after its revert. A package that was removed may have shipped it.
+            # It is missing after its revert, and the ledger never had it before. That is fine if the rollback has
+            # removed something else there, since the file may have belonged to a removed package.
             is_met = goal.key.scope in scopes_with_removals or goal.state is None
         else:
             is_met = planned.is_met(goal, states[goal.key])
         if not is_met:
             yield goal, _difference(goal, states)
-        elif goal.key in targets and states.get(targets[goal.key], {}) is None:  # as after a clean-up command
+        # The link is right, but the target that the revision makes is gone, as after a clean-up command.
+        elif goal.key in targets and states.get(targets[goal.key], {}) is None:
             yield goal, "its target is missing"
 
 
@@ -217,6 +220,7 @@ def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: Revis
         return True  # a prune removes only its members, which have goals of their own
     if not planned.uses_of(goal) or goal.key in planned.held:
         return False
+    # A task of the revision has run, and there are no arguments to compare, so assume that it has succeeded.
     if earlier is None or entry is None or goal.key not in planned.uses:
         return True
     # An archive may have got other contents under its old name. Then only unpacking it again restores them.

@@ -115,7 +115,10 @@ class Reverts:
         self.remaining: list[str] = []
 
     def prepare(self, project: Project) -> Holding:
-        """Return what the workers need to plan the loaded `project`. Raises AuthorError."""
+        """Return what the workers need to plan `project`, and make its plays linear. Raises AuthorError.
+
+        The first call also resolves open intents and works out the goals. `Holding` describes the fields that it gets.
+        """
         run_in_order(project)
         if self._chosen is not None:
             return self.holding
@@ -149,7 +152,7 @@ class Reverts:
         return self.holding
 
     def _rebuilt_hosts(self) -> set[str]:
-        """Return the hosts of which the ledger has nothing from before the newer runs. They are not emptied."""
+        """Return the hosts that the ledger first saw in the newer runs. A revert would remove all that they have."""
         first = min((run.name for run in self.subject.taken_runs), default="")
         claims = (claim for entry in self._changes.entries.values() for claim in entry.claims)
         known = {claim.host for claim in claims if timed_name(claim.order / 1e6) < first}
@@ -185,7 +188,8 @@ class Reverts:
         removals = [replace(each, rolling_play=self.slots.get(each.key, _NO_SLOT).play) for each in removals]
         self._hold_for(removals)
         reverted = {key: slot.task for key, slot in self.slots.items()}
-        is_as_assumed = reverted == dict.fromkeys(self._assumed, "")  # the same resources, and none at a task
+        # The first plan assumed these reverts, each at the start of its play. If they differ, its forecast was wrong.
+        is_as_assumed = reverted == dict.fromkeys(self._assumed, "")
         self.needs_new_plan = is_first and (not is_as_assumed or self._freezes_planned_resource())
         if not self.needs_new_plan:
             unchanged = planned.unchanged_resources
@@ -193,7 +197,10 @@ class Reverts:
         return self._with_removals(plan, remover, removals, actions)
 
     def _without_unreachable_hosts(self, plan: Plan) -> Plan:
-        """Return `plan` without the idle hosts that are unreachable. They are not contacted again."""
+        """Return `plan` without the unreachable idle hosts, which are omitted from now on.
+
+        The steps of services become unsettled, too (see `_without_service_state`).
+        """
         unreachable = {
             name
             for name, host in plan.hosts.items()
@@ -206,21 +213,23 @@ class Reverts:
         return replace(plan, hosts=hosts)
 
     def _choose(self, probed: partial[list[Removal]]) -> list[Removal]:
-        """Decide which resources are reverted, and return their removals. The tasks handle those that cannot be."""
+        """Set `_chosen` to the resources to revert, and return their removals. Tasks handle those that cannot be."""
         planned, goals = self._planned, self._goals
         for key, goal in list(goals.items()):
             is_managed = bool(planned.uses_of(goal))
             if is_managed and (goal.claim.host in self._hosts_without_past or key in self._newer.overwritten):
                 del goals[key]  # the record has no state that the host has run with
         due = {key for key, goal in goals.items() if goal.claim.host in planned.hosts and not planned.reaches(goal)}
+        # Another run has changed these since, so a revert would lose that change.
         due -= self._changes.superseded
         self._chosen = chosen = self._with_whole_files(due)
         removals = probed(chosen)
         failed = {each.key for each in removals if not (each.changes or each.gone)}
         if unrestorable := self._with_whole_files({key for key in failed if planned.uses_of(goals[key])}):
             chosen -= unrestorable
+            # A task with a `moving` value, such as a branch, would fetch the newest commit, so it may not run either.
             moving = {key for key in unrestorable for use in planned.uses.get(key, ()) if use.resource.moving}
-            self.holding.frozen = moving.union(self.holding.frozen)  # the newest commit is not the earlier one
+            self.holding.frozen = moving.union(self.holding.frozen)
             return probed(chosen)
         return removals
 
@@ -248,7 +257,7 @@ class Reverts:
         return newer.after_probe(probed, partial(read_states, remover))
 
     def _hold_for(self, removals: Sequence[Removal]) -> None:
-        """Keep the tasks from changing what `removals` restore, and have the next plan expect those."""
+        """Update `holding`, so that no task changes what `removals` restore, and the next plan expects them."""
         final = [each for each in removals if (each.changes or each.gone) and not _is_rebuilt(self._goals[each.key])]
         self.holding = replace(
             self.holding,
@@ -308,12 +317,13 @@ class Reverts:
         return replace(plan, orphans=orphans)
 
     def _unreverted_actions(self, remover: Remover, actions: RevisionActions, hosts: Collection[str]) -> list[Removal]:
-        """Return the actions that only the newer runs have made on `hosts`, and note the `_settings` among them."""
+        """Return the actions that only the newer runs have made on `hosts`. This also sets `_settings`."""
         new = [each for each in self._changes.actions if each.claims[0].host in hosts and not actions.has(each)]
         kept = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
         by_task = {each.claim.claimant: each for each in kept if has_reported_change(each)}
 
-        # A described module's action, such as ufw's log level, is a setting. Its files show whether it was restored.
+        # An action of a module with a `resources.yml`, such as setting ufw's log level, may be reverted by the
+        # revision's own task. It is not returned, since `verify` checks the files that it has changed instead.
         files_by_task = {
             task: self._newer.files_of(action)
             for task, action in by_task.items()
@@ -334,7 +344,7 @@ class Reverts:
         return {key: reasons[key] for key in self._goals if key in reasons}
 
     def _note_remaining(self, found: Iterable[remainder.Leftover]) -> list[str]:
-        """Note that `found` remains besides what is certain to, and return the lines that say so."""
+        """Set `remaining` from `found` and the known leftovers. Return its lines, and those about by-products."""
         left = [*found, *self._leftovers]
         self.remaining = [
             *remainder.remaining_lines(each for each in left if not each.is_by_product),
@@ -363,7 +373,7 @@ class Reverts:
         return self._note_remaining(left)
 
     def returning(self) -> list[str]:
-        """Return the lines with which the preview starts."""
+        """Return the preview's first lines, which name the accounts and secrets that the rollback restores."""
         return list(access_warnings(self._goals.values()))
 
     def _with_own_entries(self, removals: Sequence[Removal]) -> Iterator[Removal]:
@@ -443,7 +453,7 @@ def _leftover_of_action(action: Removal) -> remainder.Leftover:
 
 
 def _reverts_by_host(reverts: Iterable[tuple[Goal, str]]) -> dict[str, list[Revert]]:
-    """Return the changes that restore some goals. Each goal comes with the address at which that happens."""
+    """Return, by host, the reverts to add to the forecast. Each goal comes with the address at which it is reverted."""
     by_host: defaultdict[str, list[Revert]] = defaultdict(list)
     for goal, address in reverts:
         key, claim = goal.key, goal.claim
@@ -483,7 +493,7 @@ def _is_rewritten(goal: Goal) -> bool:
 
 
 def _is_rebuilt(goal: Goal) -> bool:
-    """Whether the runs have put something in the place of a directory. That goes, and the tasks make the directory."""
+    """Whether the runs have replaced a directory with a file or link. Only tasks then restore the directory."""
     now = goal.records[-1].entry.attributes
     was_removed = any(each.change is Change.REMOVE for each in goal.records)
     was_directory = (goal.state or {}).get("type") == "directory"

@@ -62,6 +62,7 @@ class RevisionPlan:
     def _add(self, use: Use) -> None:
         """Note `use` if its step manages the resource by name, or would if its call were not held."""
         resource = use.resource
+        # A held call is reported as a read, but with a `cause` that shows that its task names the resource.
         is_only_read = resource.change is Change.READ and resource.cause not in (HELD, NAMED)
         if resource.implied or is_only_read:
             return
@@ -104,7 +105,9 @@ class RevisionPlan:
         if not uses:
             return False
         is_drain = goal.key in self._transient or any(use.step.keywords.handler for use in uses)
-        if is_drain or goal.is_interim or not goal.is_visible:  # the record is no better
+        # The record is no better than the tasks for a resource that a drain or a handler sets, whose recorded state is
+        # from the middle of a run (`is_interim`), or whose attributes do not show the change.
+        if is_drain or goal.is_interim or not goal.is_visible:
             return True
         state: dict[str, Any] | None = None if uses[0].resource.before is None else dict(uses[0].resource.before)
         target = goal.state
@@ -113,6 +116,7 @@ class RevisionPlan:
             if is_recreated or goal.key.kind == "package":
                 return False
         for _, _, step, resource in uses:
+            # The resulting state is unknown if a step may not run, is held, or sets only a line of the file.
             if step.is_uncertain or resource.change is Change.READ or resource.id != goal.key.id:
                 return False
             state = _after(state, resource)

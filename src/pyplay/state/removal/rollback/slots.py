@@ -57,11 +57,13 @@ def slots_of(
     """Return the slot of each of `removals` that changes its host. `entries` are those of the ledger."""
     changing = [each for each in removals if each.changes]
     slots = {each.key: _own_slot(each.claim, goals[each.key], planned, schedule) for each in changing}
+    # The reverts that take the place of a task, by their claimant.
     in_place = {each.claim.claimant: slots[each.key] for each in changing if slots[each.key].task}
     late = read_by_handlers(changing).union(_in_use_through_links(changing, entries, planned))
     for removal in changing:
         if removal.is_implied and removal.claim.claimant in in_place:  # as the dependencies of a package
             slots[removal.key] = in_place[removal.claim.claimant]
+        # A file that a handler reads goes last. So does a new user, group or mount, which a service may still use.
         if removal.key in late or (removal.key.kind in IN_USE_UNTIL_RESTART and not removal.former):
             slots[removal.key] = slots[removal.key]._replace(position=LATE, task="")
     for group in by_machine(changing).values():
@@ -99,7 +101,7 @@ def _wait_for_later(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
 
 
 def _wait_for_parts(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None:
-    """Keep each file behind those of its parts that precede it. Its mode is restored only after their content."""
+    """Move each file's slot behind those of its lines that precede it, so that its mode follows its content."""
     of_parts: defaultdict[Key, list[Slot]] = defaultdict(list)
     for key in (removal.key for removal in removals):
         if kind_of(key.kind).is_part:

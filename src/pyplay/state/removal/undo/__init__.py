@@ -10,4 +10,9 @@ Suppose that an apply has unpacked a new release over the old one, set a line in
 5. When `execute` has restored the file, `run_undo` says what its entry in the ledger becomes.
 6. If the apply has also renamed a task that had nothing to change, `former_claims` restores its old claim.
    `renames` ensures that a pending load of a renamed task is known under its old address, too.
+
+A `ChangeRecord` has one change of the run: the attributes `before` it, and the ledger's entry after it (`entry`) and
+before it (`previous`). It `is_removal` if a prune or destroy made it, and has an `observation` if it is about an
+observed file. A `Removal` is `gone` if its host has nothing left to revert, and `former` has the attributes that it
+restores. `kept` is the digest of undo data. An entry of the kind `ACTION` stands for a task such as `command`.
 """

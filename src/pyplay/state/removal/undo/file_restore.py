@@ -76,7 +76,7 @@ class FileRestore(RunUndo):
     def after_probe(
         self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
     ) -> list[Removal]:
-        """Return the `probed` removals. A file that the host has declined to restore is kept."""
+        """Return the `probed` removals. A file that the host declines to restore is kept, and so blocks the undo."""
         del read
         removals: list[Removal] = []
         for removal in probed:

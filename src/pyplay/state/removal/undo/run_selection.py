@@ -39,10 +39,12 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
     runs = list(read_runs(ledger))
     if skips_undos and name == "last":
         runs = [run for run in runs if run.operation != "undo"]
-    if name == "last" and runs:  # repeating the command finishes an undo that was cut short
+    # If the last run is an undo that was cut short, `last` means the run that it was undoing, so that it is finished.
+    if name == "last" and runs:
         name = runs[-1].partly_undoes or name
     matching = _last_run(runs) if name == "last" else [run for run in runs if run.has_name(name)]
-    if len(names := {run.stands_for for run in matching}) == 1:  # a prune stands for its apply
+    # A prune records its changes under the name of its apply, so it `stands_for` that run.
+    if len(names := {run.stands_for for run in matching}) == 1:
         run = RUN.read(ledger, names.pop())
         return run, apply_moves(run.stack, "stack", moves_since(ledger, run.name))
     suggested = (matching or _with_changes(runs))[-5:]
@@ -55,7 +57,7 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
 
 
 def playbooks_of_run(name: str, request: RunRequest, caller: Caller) -> list[str]:
-    """Return the playbooks after which the stack of the run `name` is called. Raises AuthorError."""
+    """Return the playbooks of the run `name`, as the name of its stack lists them. Raises AuthorError."""
     project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that no prompt appears twice
     with closing(open_ledger(project)) as ledger:
         _, stack = find_run(ledger, name)
@@ -67,7 +69,10 @@ def playbooks_of_run(name: str, request: RunRequest, caller: Caller) -> list[str
 
 
 def _last_run(runs: Sequence[RunRecord]) -> Sequence[RunRecord]:
-    """Return the run that `last` stands for, if any. Before 0.5, the prune of a replacement did not name its apply."""
+    """Return the run that `last` stands for, if any.
+
+    Before 0.5, a replacement's prune was recorded as a separate run. `last` then means the apply before it.
+    """
     ends_with_replacement = len(runs) > 1 and runs[-2].replaced and runs[-1].operation == "prune"
     return runs[-2:-1] if ends_with_replacement else runs[-1:]
 
@@ -93,6 +98,7 @@ def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
     if not earlier:
         return
     previous = earlier[-1]
+    # `records_as` is set for a prune or destroy, and names the run that has its changes.
     if not previous.ended and previous.records_as:
         yield f"The previous run was interrupted. To restore what it removed, undo {previous.records_as} next."
     elif previous.unfinished and previous.may_have_changed and not previous.undone:
@@ -154,6 +160,7 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
             message += f": {join_names([*dict.fromkeys(tasks)])}"
     else:
         return run
+    # If the user has only said `last`, suggest the newest run that can be undone.
     if is_last and (run.operation == "prune" or run.has_records) and (advice := advice_to_undo_another(ledger, run)):
         hint = f"{hint}; {advice}" if hint else advice
     raise OptionsError.of("unknown-run", message, help=hint or _LIST_HINT)

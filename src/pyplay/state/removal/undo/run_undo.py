@@ -104,7 +104,7 @@ class RunUndo:
         self._add_actions_for_files()
 
     def _add_actions_for_files(self) -> None:
-        """List the tasks during which files changed, and that have no other record. An undo runs handlers again."""
+        """Add an action for each task that has only observed files. Handlers are omitted, since they run again."""
         recorded = {(scope, *task_of(claim)) for scope in self.scopes for claim in self.claims_in(scope)}
         for task, records in self._observed.items():
             claim = _claim_of(records[0])
@@ -114,7 +114,7 @@ class RunUndo:
                 self._add_action(LedgerEntry(key=key, claims=(claim,)), self.scopes[key.scope])
 
     def with_observed_files(self, removals: Iterable[Removal]) -> Iterator[Removal]:
-        """Yield `removals`. The first of each task that is not undone names the files that changed while it ran."""
+        """Yield `removals`. For each task that is not undone, its first removal lists the task's observed files."""
         unlisted = dict(self._observed)
         for removal in removals:
             is_left = removal.disposition is Disposition.KEEP and removal.key not in self._restored_files
@@ -133,7 +133,7 @@ class RunUndo:
             yield f"To restore the files of one task: pyplay undo {self._run} {RESTORE_FILES_OPTION} 'TASK NAME'"
 
     def _note_change(self, record: ChangeRecord) -> None:
-        """Note for the rules who has changed the resource of `record`."""
+        """Note in `_facts` which stack has changed the resource of `record`, and whether by a prune or destroy."""
         if record.change is Change.NONE:
             return
         key = record.entry.key
@@ -152,8 +152,8 @@ class RunUndo:
     def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
         """Note `action`, and which of the `earlier` changes it may need: those at or below a path that it names.
 
-        A `command` task that reports no change may be a mere test of a file. So of the paths that it names, only the
-        directories that this run has made count.
+        For example, `command: register /etc/app.key` is not undone, so the key must stay. But a command that reports no
+        change may only test a file. Of the paths that it names, only the directories that this run has made then count.
         """
         removal = _removal_for_action(action)
         tasks = self._actions[action.key.scope]
@@ -200,7 +200,7 @@ class RunUndo:
         return [_claim_of(change) for key in self._facts.before_command for change in self.scopes[key.scope][key]]
 
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
-        """Return the removals of a scope, in order. Changes that were already undone are skipped."""
+        """Return the due removals of a scope, in order. This may add a service's restart to the actions."""
         removals = {
             key: self._removal(entries.get(key), records, rules, with_data=with_data)
             for key, records in self.scopes[scope].items()
@@ -232,7 +232,11 @@ class RunUndo:
         return [*ordered, *self._releases(scope, entries)]
 
     def _files_of_described_modules(self, removals: Mapping[Key, Removal]) -> dict[Key, Removal]:
-        """Return the removals of the files that are the whole effect of the resources of `removals`."""
+        """Return removals that restore the observed files of the third-party modules among `removals`.
+
+        A `resources.yml` may say that files are a module's whole effect. Restoring them then undoes the module's
+        resource, which `_restored_files` notes for `after_probe`.
+        """
         files: dict[Key, Removal] = {}
         if not self._observed:
             return files
@@ -267,7 +271,9 @@ class RunUndo:
             return True
         if not changes_among(records):  # only claims were dropped, and it has claims again
             return False
-        is_confirmed = last.change is Change.NONE  # otherwise only the host knows whether the removal was made
+        # A prune writes two records. One is written before the call, and one with `Change.NONE` after its success.
+        # Without the second, only the host knows whether the removal was made.
+        is_confirmed = last.change is Change.NONE
         is_restored = is_confirmed and previous is not None and _version_of(current) == _version_of(previous)
         return not is_restored
 
@@ -312,8 +318,8 @@ class RunUndo:
     def _state_after(self, change: ChangeRecord) -> Attributes | None:
         """Return how `change` has left its resource.
 
-        The entry lacks a `chown` by hand if no task manages the owner. So an attribute that the change has not altered
-        is taken from what its task has found.
+        If somebody has run `chown` and no task manages the owner, the entry still has the old owner. So an attribute
+        that the change has not altered is taken from what its task found on the host.
         """
         recorded = change.entry.attributes
         found = change.before
@@ -325,7 +331,7 @@ class RunUndo:
         return {**recorded, **{name: found[name] for name in untouched}}
 
     def _with_saved_data(self, removal: Removal) -> Removal:
-        """Return `removal`, extended to restore what the run has saved. A prune or destroy cannot use that."""
+        """Return `removal`, extended to restore values that only the run's undo data has, as a prune could not."""
         rule = removal.rule
         kind = kind_of(removal.key.kind)
         former = removal.entry.original
@@ -360,7 +366,7 @@ class RunUndo:
         return list(without_partly_restored_archives([*removals.values()]))
 
     def _as_shown(self, removal: Removal) -> Removal:
-        """Return `removal` with what its change has destroyed permanently."""
+        """Return `removal` as the preview shows it. If its change has destroyed something, its reason says so."""
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
         if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so it is restored already
             return replace(removal, disposition=Disposition.RELEASE)
@@ -398,13 +404,14 @@ class RunUndo:
         before = replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
         if previous.ended:  # the resource was left before the run, and so is left again
             return replace(before, claims=())
-        if first.previous and not claims:  # 0.3.0 did not record the claim of a task that was renamed
+        # Version 0.3.0 did not record the old claim of a renamed task. Keep the present claims, or the entry would go.
+        if first.previous and not claims:
             return replace(before, claims=entry.claims)
         return self._former.restored(before)
 
 
 def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `probed` so that nothing counts as kept, or as restored only in part, if it goes with its checkout."""
+    """Yield `probed`, without reasons that no longer matter because the checkout around a path is removed anyway."""
     going = {each.key for each in probed if each.key.kind == "checkout" and each.disposition is Disposition.REMOVE}
     for removal in probed:
         above = needs_of(removal.key.id, ()) if going and _restores(removal) else ()
@@ -507,5 +514,5 @@ def _restores(removal: Removal) -> bool:
 
 
 def _stays_in_effect(removal: Removal) -> bool:
-    """Whether the reason of `removal` says that its file goes, but not the service or kernel value that came of it."""
+    """Whether `removal` deletes a file whose effect may last, such as a running service. Its `reason` then says so."""
     return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and not removal.probe.contents

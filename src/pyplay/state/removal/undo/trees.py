@@ -42,7 +42,8 @@ def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) 
         scope, kind, path = record.entry.key
         if kind == "checkout" and record.before is None:
             former_directory = json.loads(ledger.content(record.kept) or "{}").get("directory")
-            if former_directory != "used":  # it held no files before the clone
+            # The undo data has "used" if the directory held files before the clone, and nothing if it did not exist.
+            if former_directory != "used":
                 clones[scope][path] = former_directory is None
         elif kind == "path":
             is_cloned = clones[scope].get(path) or any(path.startswith(top + "/") for top in clones[scope])
@@ -64,8 +65,8 @@ def _gone_with(record: ChangeRecord, directory: str) -> ChangeRecord:
 def overwritten_settings(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[tuple[Key, LedgerEntry]]:
     """Return the resources that a run has overwritten with a tree and then set again, each with that tree.
 
-    Reverting the second change would leave, say, the default settings of a release, which the host has never run with.
-    If that is so for one setting, all of them in the tree's files count, also those that are new.
+    Reverting the second change would leave the default settings of the new archive, with which the host has never run.
+    If a tree has overwritten one setting, all settings in its files are returned, including the new ones.
     """
     trees = defaultdict[str, list["ChangeRecord"]](list)  # by scope
     settings: list[tuple[Key, LedgerEntry]] = []
@@ -76,6 +77,7 @@ def overwritten_settings(ledger: Ledger, changes: Iterable[ChangeRecord]) -> lis
             for tree in trees[key.scope]:
                 if _has_written(ledger, tree, record.entry):
                     settings.append((key, tree.entry))
+                    # The task found another state than the ledger had, so the tree has just overwritten it.
                     if _was_not_as_recorded(record):
                         have_overwritten.add(tree.entry.key)
         if record.change is Change.UPDATE and not record.is_removal and _saves_no_files(ledger, record):
@@ -84,7 +86,7 @@ def overwritten_settings(ledger: Ledger, changes: Iterable[ChangeRecord]) -> lis
 
 
 def _may_be_setting(record: ChangeRecord) -> bool:
-    """Whether a task has changed something by name, other than by adding a new path."""
+    """Whether `record` may be a setting in a tree's file: a task has named the resource, and it is no new path."""
     if record.is_removal or record.entry.key.kind == ACTION or record.entry.claims[0].implied:
         return False
     is_new_path = record.entry.key.kind == "path" and record.before is None and record.previous is None
@@ -131,7 +133,7 @@ def _is_recursive(ledger: Ledger, record: ChangeRecord, module: str) -> bool:
 
 
 def without_partly_restored_archives(removals: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `removals` so that a pruned archive counts as restored only if its files are. Else only its entry is.
+    """Yield `removals`. If the files of a pruned archive are not all restored, only its ledger entry is.
 
     An undo unpacks nothing. It restores the files that the prune has deleted, but not those of the old release
     which the new one has overwritten.

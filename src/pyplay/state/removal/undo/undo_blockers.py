@@ -145,6 +145,8 @@ def cannot_be_made_again(removal: Removal, undo: Undo) -> str | None:
         return None
     if lost := lost_as_a_whole(removal, undo.run.arguments_of(removal)):
         return f"cannot be undone: {lost}"
+    # A pruned resource is made again by repeating its task's call. One that a task has removed has no such call, so its
+    # kind must be able to return from its former attributes alone.
     can_repeat_its_task = removal.key in undo.run.pruned
     has_all_attributes = removal.rule.restore and kind_of(removal.key.kind).returns_with is not None
     if can_repeat_its_task or has_all_attributes:
@@ -161,7 +163,7 @@ def named_by_action(removal: Removal, undo: Undo) -> str | None:
 
 
 def tree_over_settings(removal: Removal, undo: Undo) -> str | None:
-    """The next rule keeps the settings made in a new release's files. So that release has to stay, too."""
+    """`setting_in_overwritten_file` keeps the settings in a new archive's files, so the archive has to stay, too."""
     if removal.changes and removal.key in undo.trees_over_settings:
         return "cannot be undone: overwritten files were not backed up; apply the earlier version"
     return None
@@ -179,7 +181,7 @@ def setting_in_overwritten_file(removal: Removal, undo: Undo) -> str | None:
 
 
 def content_not_saved(removal: Removal, undo: Undo) -> str | None:
-    """A removed file was too large to save. The probe may only have missed its directory."""
+    """A removed file was too large to save. It stays, even if the probe only reported a missing directory."""
     if not removal.returns:
         return None
     undo_data = undo_data_of(undo.run.ledger, removal)
@@ -197,7 +199,7 @@ def files_not_saved(removal: Removal, _undo: Undo) -> str | None:
 
 
 def left_on_host(removal: Removal, _undo: Undo) -> str | None:
-    """A prune would forget what it cannot revert, such as an edited file. Here, the playbook still manages it."""
+    """The host has declined, as for an edited file. A prune would forget it, but here the playbook still manages it."""
     is_on_host = removal.former or not removal.gone
     if removal.disposition is Disposition.FORGET and is_on_host:
         return removal.reason
@@ -219,7 +221,7 @@ def link_to_broken_release(removal: Removal, undo: Undo) -> str | None:
 
 
 def last_copy(removal: Removal, undo: Undo) -> str | None:
-    """The run has made a backup of a file on the host, and the original is not restored."""
+    """The run has copied a file on the host, and the original may be lost. The copy is then the only backup."""
     run = undo.run
     key = removal.key
     lost = run.lost_paths.get(key.scope, ())
@@ -238,7 +240,7 @@ def last_copy(removal: Removal, undo: Undo) -> str | None:
 
 
 def rest_of_task(removal: Removal, undo: Undo) -> str | None:
-    """Another change of the same task or loop item stays, and half of a release is worse than either one."""
+    """Another change of the same task or loop item stays, and undoing only some would mix the old and new versions."""
     if not removal.changes or removal.returns or removal.gone:
         return None
     if staying := undo.staying_by_task.get(_task_of(removal)):
