@@ -51,6 +51,7 @@ def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
         canonical = canonical_names.get(option, option)
         aliases = (name for name in task.args if name != option and canonical_names.get(name) == canonical)
         ignored += [alias + subkey for alias in aliases]
+    # `ahead` names the only module that the action calls, which is `copy` for `template`, too.
     calls_copy = traits.ahead == "copy"
     return ["content" if calls_copy and spelling == "src" else str.__str__(spelling) for spelling in ignored]
 

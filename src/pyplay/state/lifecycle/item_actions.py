@@ -73,7 +73,7 @@ class ItemActions:
                     self._action_failed(trigger, action_result, action.label)
 
     def may_taint(self) -> bool:
-        """Whether the item's events trigger actions with `on_failure: taint`."""
+        """Whether an action that runs after the item's events has `on_failure: taint`."""
         templar = self._item.templar()
         happening = {f"after_{event}": happens for event, happens in self.events.items()}
         for trigger in self._triggers:
@@ -104,7 +104,10 @@ class ItemActions:
             item.context.emit(replace(shown, private=result.private or item.outcome.private, action=result.action))
 
     def _action_failed(self, trigger: Trigger, result: TaskResult, name: str) -> None:
-        """Raise StopError. `on_failure: continue` prevents that, unless the host is halted or unreachable."""
+        """Raise StopError for a failed action, and taint the resource if its trigger says so.
+
+        `on_failure: continue` prevents that, unless the host is halted or unreachable.
+        """
         if result.halts or result.unreachable:
             self._item.outcome.halts = result.halts
             self._item.outcome.private |= result.private

@@ -84,7 +84,7 @@ class Predictor(Protocol):
 
 
 def with_rules(run: TaskRun, ledger_view: LedgerView | None) -> RunnableTask:
-    """Return `run` with its lifecycle rules, for a run without a plan. Only ledger updates reach the controller."""
+    """Return `run` with its lifecycle rules, for a regular run. The controller gets ledger updates, but no steps."""
 
     def parts(recorder: ItemRecorder) -> ItemParts:
         if run.task.lifecycle is None:
@@ -166,7 +166,7 @@ class ItemRules:
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._item.visible(result))
         if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
             await self._record_actions(self_vars)
-        # The item counts as tainted while its checks and actions run, so that it stays so if one of them raises.
+        # `tainted` is set in advance and cleared at the end, so that it stays set if a check or an action raises.
         if not (self._recorder.is_check_mode and result.get("changed")):  # in check mode, the change has not happened
             self._recorder.tainted = self._must_taint()
             await self._check("postcondition", self_vars)
@@ -176,7 +176,7 @@ class ItemRules:
         self._recorder.tainted = False
 
     def _must_taint(self) -> bool:
-        """Whether the item's resources must be tainted if it ends before its actions."""
+        """Whether a failure now must taint the item's resources: they are new, or changed with `on_failure: taint`."""
         if self._has_created():
             return True
         return self._recorder.taints_if_unfinished and any(each.changes for each in self._recorder.resources)
@@ -219,6 +219,7 @@ class ItemRules:
                 evaluated[name] = _evaluate_flag(templar, name, raw_value)
         if rules.prevent_destroy is not None:
             evaluated["place"] = str(rules.places["prevent_destroy"])  # a refusal says where the rule was set
+        # None means that the watched tasks are not resolved. Unless a plan fills them in, the recorded ones stay.
         if rules.replace_triggered_by is not None:
             evaluated.setdefault(WATCHES, None)
         for name in (*FLAGS, TRIGGERED_BY):
@@ -226,7 +227,8 @@ class ItemRules:
                 message = f"'{name}' has no effect without {requirement}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
                 hint = "use `pyplay apply`"
-                if name == TRIGGERED_BY:  # not every change of a regular run leaves a trace
+                # The next plan cannot always tell that a regular run has fired the trigger.
+                if name == TRIGGERED_BY:
                     hint += "; if this run should trigger a replacement but the next plan has none, add --replace"
                 templar.notices.append(replace(warning, help=hint))
         if rules.ignore_changes is not None:
@@ -251,7 +253,7 @@ class ItemRules:
         """
         ignored: Sequence[str] = self._recorder.rules.get("ignore_changes", ())
         call = self._answering_data(call)
-        # Such a call only serves the action: it polls a job, sets its own check mode, or downloads into a `sink`.
+        # An auxiliary call polls a job, sets its own check mode, or downloads into a `sink`. No rule applies to it.
         is_auxiliary = call.name == JOB_STATUS or {"check_mode", "sink"} & call.options.keys()
         if is_auxiliary or not (ignored or self._rules.action_trigger):
             return await proceed(call)
@@ -351,7 +353,7 @@ class ItemRules:
 
 
 def _evaluate_flag(templar: Templar, name: str, raw_value: Any) -> bool:
-    """Evaluate a boolean rule. If a plan cannot know it yet, assume the value that keeps the resource."""
+    """Evaluate a boolean rule. If a plan cannot know it yet, assume the value that is safest for the resource."""
     try:
         return flag(templar, raw_value, name, default=name == "destroy")
     except UnknownUseError:

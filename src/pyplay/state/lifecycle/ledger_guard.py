@@ -51,8 +51,10 @@ class LedgerGuard:
         """Raise ActionRefused if the call would remove a protected resource, or if the ledger cannot be read."""
         connection, _ = await call.remote.route()
         machine = machine_behind(connection, request.target)
+        # Look-ahead may have started this task early. If anything is protected, it must start again after the earlier
+        # tasks, so that check mode sees what they have done.
         if await self._protections(machine):
-            refuse_ahead()  # wait for the earlier tasks, so that check mode sees what they have done
+            refuse_ahead()
         rules = request.task.lifecycle
         # Only an explicit `prevent_destroy: false` lifts the protection of the task's own resource.
         lifts = rules is not None and not flag(request.templar, rules.prevent_destroy, RULE, default=True)

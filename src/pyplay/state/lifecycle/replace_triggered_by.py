@@ -42,11 +42,13 @@ def triggered_replacement(watches: dict[Watch, str], task: Task, host: str, reco
     Raises AuthorError.
     """
     _check_attributes(watches, task, host, records)
+    # A run that the ledger has not recorded, such as a regular run, has already made the change.
     if fired := [name for watch, name in watches.items() if records.has_fired_elsewhere(host, watch)]:
         return Replacement(forced=True, notes=(f"triggered by {', '.join(fired)}, which changed since the last apply",))
     causes: list[_FiredWatch] = []
     for watch, name in watches.items():
         for event in records.history.events(host, watch):
+            # A task that has never had a claim creates its resource for the first time, which is no trigger.
             if event.change is Change.CREATE and not records.claimed(event.scope, host, watch.address, event.key):
                 continue
             item_watch = watch._replace(key=event.key or watch.key)  # narrowed to the loop item that changes
@@ -93,6 +95,7 @@ def watches_of(templar: Templar, task: Task, lineage: Lineage, directory: str) -
                 continue
             base_directory = watched.role.path if watched.role else directory
             key = "" if reference.item is None else loop_key(reference.item, base_directory)
+            # A `data` task has only its one value, so any change of it counts.
             attribute = "" if watched.resolved_action == DATA else str.__str__(reference.attribute)
             label = watched.label if watched.name else reference.task
             name = f"'{label}'{key}"
