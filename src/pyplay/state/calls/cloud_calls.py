@@ -92,12 +92,14 @@ class CloudCall:
 
         `needs_result` says that later tasks read the module's result.
         """
+        # If look-ahead has started this task early, it must start again after the earlier tasks.
         refuse_ahead()
         try:
             predicted = await self._predict(needs_result=needs_result)
         except _ProbeError as error:
+            # The search for its resources has failed, so the module runs without tracking them.
             has_recorded_ids = self._exact_ids or (self._candidates or {}).get("ids")
-            # Without its recorded id, the module could make a second resource.
+            # But it must not run if it has known resources: without their ids, it could make a second one.
             if has_recorded_ids or (approved and approved.resources):
                 return replace(error.finding, result={**error.finding.result, "changed": False})
             return await self._run_untracked(error.finding)
@@ -170,6 +172,7 @@ class CloudCall:
         named_ids = texts_at(self._args, self._table.name) if self._name_is_id else []
         await self._select(self._exact_ids or named_ids or (self._candidates or {}).get("ids", ()))
         gone = [self._mapping(cloud_id, None, None) for cloud_id in self._exact_ids if cloud_id not in self._before]
+        # A repeated call whose resources are gone does nothing. A module whose name is its id may lack check mode.
         if self._last_read is not None:
             if self._are_exact_ids_gone():
                 return self._with_resources(replace(self._last_read, result={"changed": False}), gone)
@@ -178,7 +181,7 @@ class CloudCall:
         return await self._predict_in_check_mode(gone)
 
     async def _select(self, ids: Sequence[str]) -> None:
-        """Read the resources with these `ids`, and choose those on which the module is to act."""
+        """Read the resources `ids`, and set `_before` and `_selected` to those on which the module is to act."""
         table = self._table
         self._before = await self._read(ids)
         if not self._exact_ids:
@@ -265,7 +268,8 @@ class CloudCall:
         table = self._table
         args = table.selecting(self._args, self._selected)
         if self._present and 0 < len(self._selected) < self._count():
-            # A call that both updates and creates may return only the ids that it was told.
+            # A call that both updates and creates may return only the ids that it was told. So first update the
+            # existing resources alone, and let the second call create the rest.
             await self._send(self._module, {**args, table.count: len(self._selected)}, real=True)
         finding = await self._send(self._module, args, real=True)
         if "ansible_job_id" in finding.result:  # an async job, whose outcome is not known yet

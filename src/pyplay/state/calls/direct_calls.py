@@ -147,7 +147,7 @@ class OpenPlay:
 
 
 def on_recorded_way(project: Project, ledger: Ledger, machines: Collection[str]) -> tuple[Project, dict[str, str]]:
-    """Return a copy of `project` that follows the recorded way to `machines`, and shares its plays and variables.
+    """Return a copy of `project` that reaches `machines` as their last run did, and shares its plays and variables.
 
     Also return the inventory's name for each machine that the workers of this copy can reach. They cannot reach one
     that is not in the inventory, or that was last reached through another executor.
@@ -167,8 +167,9 @@ def base_directory(project: Project) -> str:
 def follow_recorded_way(project: Project, ledger: Ledger, machines: Collection[str], copy_of: Project) -> None:
     """Have `project` reach `machines` through the cluster and zones of their last run.
 
-    Behind a zone's NAT, a host's address may be that of another machine here. A zone in the inventory comes first.
-    `project` is a `copy_of` another. The original warns, so that several copies give only one warning.
+    Without its zone, a private address may lead to another machine than last time. A zone that the inventory sets takes
+    precedence. `project` is changed in place, and is a copy of `copy_of`. That original gives the warning, so that
+    several copies give only one.
     """
     clusters = sorted({_executor_for(project, ledger, name) for name in machines} - {"local"})
     if not clusters:
@@ -193,6 +194,7 @@ def _executor_for(project: Project, ledger: Ledger, name: str) -> str:
 
 
 def _recorded_variables(ledger: Ledger, name: str) -> JsonObject:
+    # The machine's record has its connection variables under "words".
     return MACHINE.read(ledger, name).get("words", {})
 
 
@@ -254,7 +256,7 @@ def add_recorded_host(project: Project, ledger: Ledger, name: str) -> Host:
 
 
 def _add_host(project: Project, ledger: Ledger, name: str) -> str:
-    """Put a host into the group that is called, and return its name in the inventory."""
+    """Put a host into the dummy play's group, adding it to the inventory if necessary. Return its name there."""
     if (host := project.inventory.get_host(name)) is None:
         host = add_recorded_host(project, ledger, name)
     if not host.implicit:

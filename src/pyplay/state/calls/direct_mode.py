@@ -202,6 +202,7 @@ class DirectAccess:
         It uses the login with which the worker first reached the machine. The playbook may have changed to another.
         """
         access = DirectAccess(self._context, self._task, self._host, machine)
+        # `visits` has the destinations over which this worker has reached the machine, oldest first.
         destinations = self.probing({}).access.visits.of(machine)
         first = next(iter(destinations)).connection
         access.is_locked_out = True

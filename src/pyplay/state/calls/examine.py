@@ -121,6 +121,7 @@ class _Unchanged(NamedTuple):
         """Return the call's finding under `terms`, or None if the host must be asked for it."""
         approved = terms.approved
         result = {"changed": False}
+        # An apply may use this answer only if it is what the plan has approved.
         if approved is not None and not _repeats(self.mappings, approved):
             return None
         is_as_approved = approved is not None and terms.brief
@@ -132,6 +133,7 @@ class _Unchanged(NamedTuple):
                 resources = validate(resources_of(self.mappings), result)
             except BadResourceError:
                 return None
+        # During planning, an earlier step may change where the call's paths lead.
         if terms.predicted and not _keeps_paths(terms.predicted.values(), resources):
             return None
         return replace(self.shared, result=result, resources=resources, is_as_approved=is_as_approved)
@@ -243,6 +245,7 @@ async def _examine_handed_over(
     from pyplay.tasks.ansible_core.remote import CONTENT  # noqa: PLC0415  # few tasks are handed over
 
     approved = terms.approved
+    # `CONTENT` is the digest of a rendered template, which must be the same as in the plan.
     if approved is not None and approved.args.get(CONTENT) != args.get(CONTENT):
         return Finding({"changed": False}, contradicted=True)
     if approved is not None and terms.settled and not remote.request.check_mode:
@@ -274,6 +277,7 @@ class Examiner:
         builder = access.builder
         if not module.builtin:
             return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, access)
+        # A poll of an async job has no survey of its own. It only needs the code that identifies the machine.
         if self._builtin == JOB_STATUS and self._terms.identify:
             return builder.with_parts(module, EXAMINERS + "examination"), {"identify": True}
         only_observes = OBSERVE in self._args  # the call reads resources by name; see `observing_call`
@@ -355,13 +359,15 @@ class Examiner:
         except BadResourceError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
-        if self._declaration and self._declaration.place:  # a removal must go to the place of the creation
+        # For a resource that is created or removed, note which server the call went to. Its removal must go there too.
+        if self._declaration and self._declaration.place:
             place = {PLACE: self._declaration.place_digest(self._args, cast("TaskRemote", remote).environment)}
             resources = tuple(
                 replace(each, kept={**each.kept, **place}) if None in (each.before, each.after) else each
                 for each in resources
             )
         unsure = bool(result.pop(UNSURE, False))
+        # For each file, the host reports what keeps other users from reading it.
         barriers = result.pop(BARRIERS, None)
         files = list(barriers.items())[:_MAX_FILES] if is_map(barriers) else []
         self_reported = take_machine_id(result)  # and the host key

@@ -39,12 +39,13 @@ class ExpectedCall(NamedTuple):
 
 async def may_read_ahead(item: ItemRun, call: RemoteCall) -> bool:
     """Whether `call` of `item` may take an early answer, and send the calls that follow it."""
+    # A handed-over task (`core`) does not call the Runner, and a `PREFETCHED` call has its answer already.
     if item.context.early_answers is None or item.outcome.delegate or item.core or PREFETCHED in call.options:
         return False
     # A loop item that look-ahead has started early has earlier ones in flight, which may yet change the host.
     if is_ahead() or not only_calls_modules(item.task) or call.remote.request.background:
         return False
-    # With `invocation`, the result names the source of a copy. Kept files must be those of real calls.
+    # An early answer lacks the real `invocation`, and leaves none of the files that `keep_remote_files` asks for.
     if call.remote.request.keeps_invocation or item.context.settings.keep_remote_files:
         return False
     destination = await call.remote.resolve()
@@ -77,7 +78,7 @@ class ReadAhead:
         request = self._remote.request
         session = await runner.session()
         window = self._early_answers.window_at(request.owner, self._position)
-        # Calls are sent in batches, which share packets, while the earlier ones keep the host busy.
+        # `window` has the calls in flight. Refill it only once half is used, so that several calls share their packets.
         if self._position not in window.calls or self._position + window.size // 2 >= window.end:
             self._fill(window, runner, session, call)
         early = window.take(self._position)
@@ -88,6 +89,7 @@ class ReadAhead:
 
     def _fill(self, window: Window, runner: RunnerClient, session: RunnerSession, call: ModuleCall) -> None:
         """Send the expected calls that `window` lacks, as far as they are for the same user as `call`."""
+        # The other calls get this call's internal arguments, apart from its terms, which `_prepare` makes for each.
         internal = {name: value for name, value in arguments_of(call).items() if name.startswith("_ansible_")}
         internal.pop("_ansible_terms", None)
         route = cast("ExpectedCall", self._expected[self._position]).route

@@ -123,12 +123,13 @@ class Secrecy:
                 if not self._secrets.spans(found[0]):
                     spans.append(found.span())
         is_secret = bool(spans) or holds_secret(call.args, self._secrets)
-        # The text of a line is the task's own, and that of a job, a sudo rule or a key is public.
+        # A line's text is the task's own argument. That of a cron job, a sudo rule or a key may be shown as well.
         is_known = any(resource.id.kind == "part" or controls_access(resource.id) for resource in call.resources)
         if not (is_secret or changes_text or is_known):
             return []
         markers = [SECRET_TEXT if is_secret else PLAIN_TEXT]
-        # Text without a known secret gets no layout. It may have been read from the file, with that file's secrets.
+        # A layout says where the secrets are in the text, so that the rest can be shown. Text without a known secret
+        # gets none, since it may have been read from the file, together with that file's secrets.
         if spans and is_small and (layout := layout_of(text, sorted(spans))):
             markers.append(LAYOUT + layout)
         return markers
@@ -167,7 +168,8 @@ class Secrecy:
         names = set(kind_of(resource.id.kind).secret)  # the attributes that are always secret for this kind
         if self._private:
             names |= {*before, *after} - {"type"}
-            # The task may be there to destroy a secret. A public key is none, and without it users are locked out.
+            # A `no_log` task that deletes something may be meant to destroy a secret, so its text is not saved for an
+            # undo. An authorized key is saved: it is public, and an undo needs it to end a lockout.
             if resource.change is Change.REMOVE and resource.id.kind != "authorized_key":
                 resource = replace(resource, kept=without_text(resource.kept))
         elif reveals_secret([*before.values(), *after.values()]):
