@@ -106,8 +106,8 @@ class Git:
     def counterpart(self, earlier: Checkout) -> str:
         """Return the commit of `earlier`, or the one that has replaced it here after a squash or rebase.
 
-        That one has the same tree, and is not older. An older commit with the same tree only means that `earlier` was a
-        revert, which is a new decision.
+        The replacement has the same git tree, and is not older. If an older commit has that tree, `earlier` was a
+        revert to it, and so a new decision.
         """
         if not earlier.tree or self._is_ancestor(earlier.commit, "HEAD"):
             return earlier.commit
@@ -124,6 +124,7 @@ class Git:
             is_older_copy = earlier.place not in ("", now.place) and 0 < self._last_edit() < earlier.time
             return "newer files from another copy of the project" if is_older_copy else ""
         if now.commit == earlier.commit:
+            # `edits` is a digest of the names of the uncommitted files, and `place` identifies the copy of the project.
             has_its_edits = earlier.edits in ("", now.edits) or earlier.place == now.place
             return "" if has_its_edits else "uncommitted changes"
         if now.commit and self._follows(earlier, now):

@@ -36,6 +36,7 @@ def is_action(step: Step) -> bool:
     has_reliable_verdict = step.settled or step.verdict not in (Verdict.UNDECIDED, Verdict.NONE)
     if has_reliable_verdict:
         return step.verdict is Verdict.ACTION
+    # Otherwise the module decides. A third-party module counts as an action if it has reported no resources.
     is_undescribed = traits.is_third_party and not (step.managed or step.outlook.preview)
     return traits.runs_command or traits.waits or is_undescribed or restarts(step.arguments or {})
 
@@ -55,7 +56,7 @@ class AppliedActions:
         return {host: record.actions for host, record in records.items() if record.actions}
 
     def single_hosts(self) -> Mapping[str, str]:
-        """Return, by address, where each action last ran. It is "" for one that an apply has run on several hosts."""
+        """Return, by address, the host on which each action last ran, or "" if an apply has run it on several hosts."""
         return ACTION_HOSTS.read(self._ledger, self._stack)
 
     def address_of(self, address: str) -> str:
@@ -111,6 +112,7 @@ class AppliedActions:
         self._record_single_hosts(ran, may_move=has_all_hosts)
 
     def _record_single_hosts(self, ran: Mapping[str, list[Action]], *, may_move: bool) -> None:
+        """Record where each action `ran`. Only with `may_move` does a new host replace the recorded one."""
         locations = defaultdict[str, set[str]](set)
         for host, actions in ran.items():
             for action in actions:

@@ -70,11 +70,13 @@ def read_claims(
 def unchecked_claims(
     ledger: Ledger, stack: str, plan: Plan, logins: Mapping[str, Collection[tuple[str, object]]]
 ) -> Iterator[tuple[LedgerEntry, Claim]]:
-    """Yield the claims of `stack` that no step checks for certain.
+    """Yield the claims of `stack` whose resources no step of `plan` is certain to check.
 
-    `logins` has the machines to consider, each with its hosts and their login users. Another login may no longer work.
+    `logins` has, by machine, the pairs of host and login user with which the plan connects to it. A claim with another
+    login is omitted, because that login may no longer work.
     """
     steps = [(host, step) for host, host_plan in plan.hosts.items() for step in host_plan.steps]
+    # The resources that the plan checks, by key and claimant. The value packs the names of a tree's files, or is "".
     listings = {
         (key_of(host, step, resource), claimant_of(stack, host, step)): resource.listing
         for host, step in steps
@@ -116,7 +118,8 @@ def _intact_part(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> In
         manifest = stored or {}
         files = set(manifest).difference(changed_files(manifest, tree.states), unread_paths(manifest, tree.states))
         unpacked = manifest.keys() - {entry.key.id.file}
-        # A manifest loses the files that an apply has deleted. It also lacks those that could never be read.
+        # An archive is missing if all files in its manifest are. The manifest may have no such files because an apply
+        # deleted them (`is_altered`), or because they could never be read. Only the first case counts.
         if entry.key.kind == "archive" and stored is not None and (unpacked or Reading.of(entry).is_altered):
             is_missing = all(tree.states.get(path, "unread") is None for path in unpacked)
     return Intact(frozenset(attributes), frozenset(files), is_whole=not drifted, is_missing=is_missing)

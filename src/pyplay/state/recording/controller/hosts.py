@@ -33,6 +33,7 @@ def resolve_intents(project: Project, ledger: Ledger, hosts: Collection[str] | N
         from pyplay.state.recording.controller.recovery import recover  # noqa: PLC0415  # only after a crash
 
         # A run of the whole playbook also resolves the playbook's intents on hosts that are no longer in its plays.
+        # Passing the stack to `recover` selects those. A run on only some hosts passes None.
         is_limited = hosts is not None or project.options.limit
         stack = None if is_limited else stack_of(project)
         recover(project, ledger, hosts_of(project) if hosts is None else hosts, stack)

@@ -95,7 +95,10 @@ class IntentCloser:
                 yield replace(intent, entry=replace(entry, pending=True))
 
     def _is_obsolete(self, intent: ChangeRecord, step: Step | None) -> bool:
-        """Whether an intent of this run is closed even without an answer to its own call."""
+        """Whether an intent of this run can be deleted, although its own call has not reported an outcome.
+
+        `step` is that of the intent's item, if the item has just ended.
+        """
         entry = intent.entry
         # An earlier `close` has set these; see `_still_open`. A lifecycle rule may set `tainted` too.
         awaits_job = entry.pending
@@ -106,7 +109,7 @@ class IntentCloser:
         if has_answer:
             return False
         if not was_unanswered and _item_of(intent) in self.unstarted:
-            return True
+            return True  # the call was never made
         # The call may never have arrived. If somebody then creates the resource by hand, recovery would record it as
         # pyplay's, and `destroy` would remove it.
         creates_resource = intent.before is None

@@ -31,7 +31,8 @@ _Changes = tuple[LastChange, ...]
 class LastChanges:
     """Checks and updates the last changes of `stack` for the apply of `plan`. The methods raise LedgerError.
 
-    `inputs` is the digest of the plan's inputs, and `fingerprint` that of its file, or "".
+    `inputs` is the digest of all that the user supplied to the plan, and `fingerprint` identifies its saved file, if
+    any. A step's signature is a digest of all that decides what it does. A serial is the ledger's count of writes.
     """
 
     def __init__(self, ledger: Ledger, stack: str, plan: Plan, *, inputs: str, fingerprint: str) -> None:
@@ -64,7 +65,7 @@ class LastChanges:
 
     def _conflict(self, host: str, change: LastChange) -> str:
         """Return how the run of `change` conflicts with the plan for `host`, or "" if it does not."""
-        if change.tasks is None:
+        if change.tasks is None:  # an older ledger does not say which tasks were changed
             return f"applied this playbook to {host}"
         differing = change.tasks.keys() - self._with_same_inputs(change, self._signatures(host))
         for step in self._plan.hosts[host].steps:
@@ -88,7 +89,7 @@ class LastChanges:
         edit_records(self._ledger, self._stack, Edit(due, with_due_tasks))
 
     def end(self, changed: Mapping[str, Collection[str]], run: str, project_tasks: Iterable[str]) -> None:
-        """Record the tasks that `run` has `changed`, by host and address, and restore the records of the others.
+        """Record the tasks that `run` has `changed`, by host and address. Revert what `begin` recorded for the rest.
 
         `project_tasks` has the address of each task in the project, or is empty if the run has not loaded them all.
         """
@@ -115,8 +116,8 @@ class LastChanges:
     ) -> _Changes:
         """Return the `changes` of `host` after `run` has changed the tasks at `addresses`.
 
-        A recorded task that is not among the `existing` ones may have been renamed. So if a new task is changed, such a
-        task counts as changed too.
+        `existing` has the keys of the project's tasks, if they are known. A recorded task that is not among them may
+        have been renamed. So if `run` has changed a task without a record, the vanished tasks count as changed too.
         """
         signatures = self._signatures(host)
         recorded = {task for change in changes for task in change.tasks or ()}

@@ -61,9 +61,10 @@ class LastDeclared:
 
 
 def is_given_up(ledger: Ledger, entry: LedgerEntry, needs_task: bool) -> bool:  # noqa: FBT001  # a callback
-    """Whether a change of `entry` is not drift, because it is obsolete, like an old release that a new one overwrote.
+    """Whether a change of `entry` is not drift, because the resource is obsolete.
 
-    With `needs_task`, the change matters only to a task that declares the resource, so it is enough that none does.
+    For example, the archive of version 2 has overwritten the files of version 1. `needs_task` says that the change
+    matters only while a task declares the resource, as when it is missing. Then it is enough that no task does.
     """
     return (needs_task and _is_undeclared(ledger, entry)) or _is_superseded(ledger, entry)
 
@@ -85,11 +86,13 @@ def _is_undeclared_claim(ledger: Ledger, claim: Claim) -> bool:
 
 
 def _is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
-    """Whether `entry` is an archive, a line or the like that no task declares, and that a later run has overwritten.
+    """Whether `entry` is an archive or a part of a file that is no longer declared, and a later run has overwritten it.
 
-    If its own tasks overwrote it, as when a release was tried once with `-e`, they no longer declare it either.
+    An archive is also no longer declared if all its tasks have since unpacked another one to the same place, for
+    example with `-e version=2`.
     """
     kind = kind_of(entry.key.kind)
+    # A kind that `saves_nothing` overwrites files without a backup, as an archive does.
     if not (kind.saves_nothing or kind.is_part):
         return False
     successors: set[tuple[str, ...]] = set()
@@ -110,6 +113,7 @@ def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
         return
     last_declared = LastDeclared(ledger, plan.ledger.stack)
     for removal in _orphan_removals(plan):
+        # A file from an archive (`is_of_member`) is declared as long as its archive is, so only the archive is checked.
         runs = (last_declared.of(claim.host, claim.order) for claim in removal.claims if not claim.is_of_member)
         if newer := next((run for run in runs if run.serial > plan.ledger.serial), None):
             yield f"{removal.entry.shown} was still declared in the newer run {newer.name}"

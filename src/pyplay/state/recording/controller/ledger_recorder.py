@@ -64,7 +64,8 @@ class MachineTracker:
 
     Attributes:
         ledger_view: The ledger as the workers see it.
-        machines: The first identity under each name. Its binding is `MIXED` if another machine has answered there too.
+        machines: By host name, the identity of the first machine that answered. If another one has answered under the
+            same name, its binding is `MIXED`, which matches no record in the ledger.
         renewals: Receives every result, and writes the run's read records.
 
     `log` receives what the controller itself reads during the run.
@@ -189,6 +190,7 @@ class LedgerRecorder(MachineTracker):
         from pyplay.ledger.writer import Writer  # noqa: PLC0415
 
         is_apply = self._locks is not None
+        # Only an apply replaces tainted resources, so only an apply clears that mark.
         return Writer(self._ledger, self._run, untaints=is_apply, is_partial=self.is_partial)
 
     def taint_triggered(self, decided: Collection[Key] = ()) -> None:
@@ -200,7 +202,10 @@ class LedgerRecorder(MachineTracker):
             update(self._ledger, partial(self._writer.triggers.tainting_transaction, decided))
 
     def result_received(self, result: TaskResult) -> None:
-        """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
+        """Queue the reports of `result`, and write the queue if it is full or overdue. Raises LedgerError.
+
+        This also calls the `result_listeners`, and notes which intents the next write can delete.
+        """
         self.seen[result.host] += 0 if result.skipped else 1  # a host is listed even if it skips every task
         self.has_all_results &= not result.in_doubt
         for listener in self.result_listeners:
@@ -256,7 +261,7 @@ class LedgerRecorder(MachineTracker):
             self.awaited.update(self._intents.left_to_jobs(notes.intent_scopes))  # for a later `async_status`
 
     def _note_unstarted(self, host: str, task_id: int, position: int) -> None:
-        """Note that the items from `position` on have not started. Those that were sent ahead have intents."""
+        """Note that the loop items from `position` on have not started. Look-ahead may have written their intents."""
         self._intents.unstarted.update((host, *item) for item in self.items_from(host, task_id, position))
 
     def _queue_identity(self, name: str, identity: JsonObject) -> None:
@@ -271,7 +276,9 @@ class LedgerRecorder(MachineTracker):
             self._first_identities[name] = identity
 
     def _queue_report(self, report: Report) -> None:
+        """Queue `report` and count it. The outcome of an async job is recorded for the task that started the job."""
         job_claim = self.awaited.get(report.key)
+        # `may_speak_for`: the polling user is root or the job's own user. Any other user could forge the report.
         if job_claim and report.claim.module.endswith("async_status") and report.claim.may_speak_for(job_claim):
             # The resource belongs to the task that started the job, and not to the one that has polled it.
             report = replace(report, claim=replace(job_claim, binding=report.claim.binding), blob=b"")
@@ -344,6 +351,7 @@ class LedgerRecorder(MachineTracker):
         self._last_write = time.monotonic()
 
     def _write_and_close(self, reports: Sequence[Report], texts: Mapping[str, bytes], closer: IntentCloser) -> None:
+        """Write `reports` and delete their intents: in one transaction or, after a conflict, in two."""
         selection = self._writer.selection_for(reports)
         view = prefetched(self._ledger, selection._replace(documents=closer.documents.union(selection.documents)))
         try:

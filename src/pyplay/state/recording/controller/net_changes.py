@@ -30,7 +30,7 @@ class Goal(NamedTuple):
     Attributes:
         records: The changes, oldest first.
         undo_data: The undo data of each of them.
-        was_wiped: Whether a directory above it, or the lines in it, were removed first. Its earlier state is unknown.
+        was_wiped: Whether the runs first removed a directory above it, or its lines. Its earlier state is unknown.
     """
 
     records: Sequence[ChangeRecord]
@@ -73,8 +73,9 @@ class Goal(NamedTuple):
 
     @property
     def is_visible(self) -> bool:
-        """Whether the attributes show the change. They do not for a database's password, or the files of an archive."""
+        """Whether comparing attributes shows the change. It does not for a database password, or an archive's files."""
         is_unknown = self.was_wiped or (self.is_interim and not self.records[0].previous)
+        # A `DATA` resource exists only in the ledger. An archive overwrites files without a backup (`saves_nothing`).
         if is_unknown or self.claim.module == DATA or kind_of(self.key.kind).saves_nothing or _is_edit(self.key):
             return False
         return self._has_other_attributes
@@ -85,7 +86,7 @@ class Goal(NamedTuple):
 
     @property
     def is_change(self) -> bool:
-        """Whether the resource differs from before. A task that only repeats itself, as `touch` does, leaves none."""
+        """Whether the resource differs from before the runs. Repeating the same call, as with `touch`, is no change."""
         earlier = self.earlier_claim
         arguments = {record.entry.claims[0].arguments for record in self.records}
         is_repeated = earlier is not None and arguments == {earlier.arguments}
@@ -126,6 +127,7 @@ class NetChanges:
         changes = [each for each in records if each.change is not Change.NONE and not each.observation]
         scopes = {each.entry.key.scope for each in changes}
         self.entries = entries = {key: entry for scope in scopes for key, entry in ledger.entries(scope).items()}
+        # A change is dropped if it was undone, or if a run that is not among these has overwritten it.
         chains = _chains(changes, entries, hosts_by_run)
         current_ids = {id(each) for chain in chains.values() for each in chain}
         current = [each for each in changes if id(each) in current_ids]
@@ -162,6 +164,7 @@ def _undo_data(ledger: Ledger, record: ChangeRecord) -> JsonObject:
 
 
 def _records_of(ledger: Ledger, run: str, hosts: Collection[str]) -> Iterator[ChangeRecord]:
+    """Yield the change records of `run` for `hosts`, with the names that tasks and hosts have now."""
     if not hosts:
         return
     moves = moves_since(ledger, run)
@@ -178,7 +181,7 @@ def _chains(
     chains: dict[Key, list[ChangeRecord]] = {}
     for change in changes:
         key = change.entry.key
-        is_undone = key in entries and entries[key].run < change.entry.run
+        is_undone = key in entries and entries[key].run < change.entry.run  # an undo has restored an older entry
         if is_undone:
             continue
         chain = chains.setdefault(key, [])
@@ -189,6 +192,7 @@ def _chains(
 
 
 def _is_by_other_run(entry: LedgerEntry, earlier: ChangeRecord, runs: Collection[str]) -> bool:
+    """Whether a run that is not among `runs` has changed `entry` after the change `earlier`. Names sort by time."""
     return entry.run > earlier.entry.run and entry.run not in runs
 
 

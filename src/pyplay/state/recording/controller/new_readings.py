@@ -67,9 +67,10 @@ class OwnChanges:
             self.contents[report.key.id.file] = digest
         if not resource.changes:
             return
-        if file := file_of(report):
-            self._edited_from.setdefault(file.identity, resource.edit[0])
-            self.contents[file.identity] = resource.edit[-1]
+        if file := file_of(report):  # the task has edited a part of this file, such as a line
+            digest_before, digest_after = resource.edit[0], resource.edit[-1]  # of the whole file
+            self._edited_from.setdefault(file.identity, digest_before)
+            self.contents[file.identity] = digest_after
         elif kind == "path":
             path = report.key.identity
             self._changed[path].update(name for name in _ALL if before.get(name) != after.get(name))
@@ -103,10 +104,11 @@ class OwnChanges:
         return bool(content) and self.contents.get(path, "").startswith(str(content))
 
     def changed_attributes(self, path: str, content: object) -> set[str]:
-        """Return which attributes of the file at `path` were changed.
+        """Return which attributes of the file at `path` the run has changed.
 
-        `content` is the digest that the file should have had before, or the start of it. An edit keeps the rest of the
-        file, with any change by hand. So it counts only if it has found that content.
+        `content` is the digest that the file should have had before the run, or the start of that digest. An edit such
+        as `lineinfile` counts as a change of the content only if it has found that digest. Otherwise the file also has
+        a manual change, which must remain drift.
         """
         names = set(self._changed.get(path, ()))
         if isinstance(content, str) and content and self._edited_from.get(path, "").startswith(content):
@@ -132,7 +134,7 @@ class TreeTasks(NamedTuple):
 
     Attributes:
         listings: The `Resource.listing` of each task that has one.
-        listed: The attributes that they manage of the files in those listings.
+        listed: The names of the attributes, such as `mode`, that they manage of the files in those listings.
         below: The attributes that they set on all that is below the directory, as with `recurse`.
         are_all: Whether all tasks of the entry have run.
     """
@@ -193,30 +195,36 @@ def new_state(
     return state
 
 
-def state_after_failure(entry: LedgerEntry, state: Attributes | None, lost: Attributes) -> Attributes | None:
-    """Return `state` without the values that a failed run left behind, and that no task or earlier apply confirms.
+def state_after_failure(entry: LedgerEntry, state: Attributes | None, former: Attributes) -> Attributes | None:
+    """Return the state to expect after a failed run, so that what the failure has left behind counts as drift.
 
-    `lost` has the former values of the attributes that a failed call has changed. The entry has their new values.
+    A value in `state` is accepted only if it was already expected. Otherwise the entry's own value is used. If a failed
+    call has changed an attribute, the entry has the new value, so the one in `former` is used instead.
     """
     recorded, expected = entry.attributes, expected_state(entry)
     if state is None or recorded is None:
         return state if state in (recorded, expected) else recorded
     confirmed = {name: value for name, value in state.items() if value == (expected or {}).get(name)}
-    return {**recorded, **confirmed, **lost}
+    return {**recorded, **confirmed, **former}
 
 
 def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked: Collection[str]) -> list[str]:
-    """Return the groups of a user as they were `found`. Those that a skipped task manages stay as `expected`."""
+    """Return the groups to expect of a user: those `found` on the host, except where a skipped task manages them.
+
+    `checked` has the attributes whose tasks have run. `groups` is the whole list, and `groups:adm` one appended group.
+    """
     watched = {name for claim in entry.claims for name in claim.watched}
     if "groups" in watched:
+        # A skipped task sets the whole list. So accept only the groups that the tasks which ran have appended.
         return sorted(groups_of(expected) | (watched_groups(checked) & groups_of(found)))
+    # Accept the groups that were found. A group that a skipped task appends stays expected, even if it is missing.
     unchecked = watched_groups(watched.difference(checked))
     return sorted(groups_of(found) | (groups_of(expected) & unchecked))
 
 
 def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact) -> Manifest:
     """Return the manifest that follows `old`, now that the host has reported `tree`."""
-    listed = {path for paths in tree.listed for path in paths}
+    listed = {path for paths in tree.listed for path in paths}  # the files that the tasks wrote, as from an archive
     below = set(tree.below)
     # If all tasks have run and have listed their files, or manage none, nothing of the old manifest is needed.
     if tasks.are_all and (tasks.listings or not tasks.listed):
@@ -253,15 +261,20 @@ def _file_state(earlier: FileState | None, tree: TreeState, path: str, names: Co
 def altered_files(
     old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact
 ) -> tuple[bool, list[str]]:
-    """Return whether files of a tree changed after their task, and the paths that no earlier apply has listed."""
-    if not tasks.listings:
+    """Return whether the run has altered files of a tree after their task, and the paths to show to the user.
+
+    For example, a command edits a file that `unarchive` has just unpacked. That path is shown only once: if the `old`
+    manifest already has the file in its new state, an earlier apply has shown it.
+    """
+    if not tasks.listings:  # no task has listed the files, so compare those that were intact before the apply
         changed = [path for path in changed_files(old or {}, tree.states) if path in intact.files]
         return bool(changed), changed
     listed = [path for paths in tree.listed for path in paths]
     missing = [path for path in listed if path in tree.states and tree.states[path] is None]
     # `tree.later` has the files that have changed since their task listed them, each with the changed attribute.
     is_altered = bool(missing or tree.later)
-    # A task that sets the owner of a whole tree has shown that in the plan. Its thousands of files would hide an edit.
+    # Omit a new owner or mode that a task of this run has set. The plan has shown that, and the thousands of files of a
+    # recursive change would hide a real edit.
     later = [path for path, name in tree.later.items() if name == "content" or not own.may_concern(path)]
     if old is None:
         return is_altered, [*later, *missing]

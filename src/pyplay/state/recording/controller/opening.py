@@ -159,7 +159,7 @@ def check_key(ledger: Ledger) -> None:
 def key_problem(ledger: Ledger) -> Diagnostic | None:
     """Return an error if the workspace has entries, and its key is not the one that `ledger` was opened with.
 
-    All who write to one workspace must use the same key: what one key has encrypted, another cannot revert.
+    Everybody who writes to one workspace must use the same key: what one key has encrypted, another cannot revert.
     """
     if replacement := ledger.codec.key.replacement:
         return rekeyed_error(ledger.workspace, replacement).diagnostics[0]

@@ -1,7 +1,10 @@
 """Keep pending work in the ledger, so that the next apply finishes it, whoever starts that apply.
 
-`run.pending_work` decides when work is pending; this module is its backend. It also answers the questions about
-pending work that need the ledger or the hosts: which changes must be loaded, and which services have stopped.
+`run.pending_work` decides when work is pending; this module is its backend. It also answers two questions:
+
+- Which loads are pending? A task has changed a file, and the run ended before a later task with `when: conf is
+  changed` could load it. The next apply makes the first task report `changed` again.
+- Which services have stopped? One that keeps running without its unit file is pending work until then.
 """
 
 from __future__ import annotations
@@ -47,7 +50,7 @@ class LedgerWork:
         self._rows: defaultdict[tuple[str, str], dict[WorkKey, str]] = defaultdict(dict)  # their stored form
         self._unsaved: defaultdict[str, dict[WorkKey, str | None]] = defaultdict(dict)  # by host; None deletes
         self._written: dict[tuple[str, str], Document] = {}  # as they were stored, by kind and name
-        self.running: dict[str, Holder] = {}  # by host, another process whose entries were omitted when they were read
+        self.running: dict[str, Holder] = {}  # by host, another running apply, whose pending work is ignored here
 
     @cached_property
     def _stored(self) -> dict[str, PendingValues]:
@@ -61,7 +64,8 @@ class LedgerWork:
         """Return the documents of `stack`, by host."""
         prefix = stack_digest(stack)
         by_host = {name.removeprefix(prefix): values for name, values in PENDING.read_all(ledger, prefix).items()}
-        # A running apply records each action as cut off until it answers, and it runs its own handlers.
+        # Ignore the hosts on which another process is applying this stack. It records each action as interrupted until
+        # the action answers, and it runs its own handlers.
         holders = running_elsewhere(ledger, by_host) if by_host else {}
         self.running = {host: holder for host, holder in holders.items() if holder.stack == stack}
         return {host: values for host, values in by_host.items() if host not in self.running}
@@ -76,7 +80,8 @@ class LedgerWork:
             values = self._stored.get(host, {})
             pending = self._pending[host] = {}
             for row, value in values.items():
-                if self._project.identities.owes(host, row.marks):  # and not another host of the same name
+                # `marks` identifies the machine that was notified. Another host of the same name does not get the work.
+                if self._project.identities.owes(host, row.marks):
                     pending[row.key] = PendingWork.parse(row.key, value)
                     self._rows[host, row.key][row] = value
         return self._pending[host]
@@ -152,12 +157,12 @@ def pending_store(project: Project, console: Console | None, ledger: Ledger | No
 
 
 def loads_among(pending: Mapping[str, Iterable[PendingWork]]) -> dict[str, set[str]]:
-    """Return by host the subjects of the `pending` work for which a task is to report a change."""
+    """Return, by host, the tasks or loop items that must report `changed` because of a `pending` load, as digests."""
     return {host: {work.subject for work in each if work.kind is PendingKind.LOAD} for host, each in pending.items()}
 
 
 def tasks_to_load(pending: Mapping[str, Iterable[PendingWork]]) -> set[str]:
-    """Return the `task_key` of each task that is to report a change for the `pending` work of any host."""
+    """Return the `task_key` of each task that must report `changed` on some host, because of a `pending` load."""
     return {work.task for each in pending.values() for work in each if work.kind is PendingKind.LOAD}
 
 
@@ -167,7 +172,7 @@ def loaded_tasks(ledger: Ledger, stack: str, since: str = "") -> set[str]:
 
 
 def ended_units(project: Project, ledger: Ledger, pending: Mapping[str, Iterable[PendingWork]]) -> set[PendingWork]:
-    """Return the `pending` work whose service has stopped, or has a unit file again, according to its machine."""
+    """Ask the hosts which `pending` work is over, because its service has stopped or has a unit file again."""
     by_machine: defaultdict[str, list[PendingWork]] = defaultdict(list)
     for unit in {work for each in pending.values() for work in each if work.kind is PendingKind.UNIT}:
         by_machine[unit.machine].append(unit)

@@ -68,7 +68,7 @@ def _unpacked_again(ledger: Ledger, steps: list[tuple[str, Step]]) -> dict[Key, 
         key_of(host, step, resource)
         for host, step in steps
         for resource in step.managed
-        if resource.changes and kind_of(resource.id.kind).saves_nothing
+        if resource.changes and kind_of(resource.id.kind).saves_nothing  # it overwrites files without a backup
     ]
     entries = ledger.find(keys) if keys else {}
     return {key: (entry, claim) for key, entry in entries.items() if (claim := deciding_claim(entry, None))}
@@ -90,15 +90,15 @@ def _skipped(
         reached.update(key_of(host, step, resource) for resource in looked_at)
         if step.verdict is Verdict.UNDECIDED and step.outlook.expected is not Expectation.SKIPPED:
             undecided.add((host, step.address))
-    # Such a host may still run tasks that the plan does not know.
+    # These hosts may still run tasks that the plan does not know, such as those of an include with an unknown name.
     open_ended = {host for host, step in steps if step.open_ended}
     orphans = set(plan.orphans.unwanted)
     addresses = {task.address for task in tasks}
     running = {(host, step.address) for host, step in steps}
     for entry, claim in unchecked_claims(ledger, stack, plan, logins):
         may_run = entry.key in reached or (claim.host, claim.address) in undecided or claim.host in open_ended
-        # A false condition also makes an orphan. That one counts as skipped, unless it is pruned, its task is gone, or
-        # its task runs without the item.
+        # A resource whose task has a false condition is an orphan too, but its drift is still worth a warning. It is
+        # not if the resource is pruned, if its task is gone, or if the task runs without that loop item.
         is_dropped = plan.orphans.prunes or claim.address not in addresses or (claim.host, claim.address) in running
         is_abandoned = is_dropped and (claim.host, claim.order) in orphans
         if not (may_run or is_abandoned):

@@ -100,13 +100,15 @@ def portable(read: Read, project: Project, root: str) -> Read:
         if text.startswith("@"):  # as in `-e @vars.yml`
             return "@" + relative(inputs.abspath(text[1:]))
         path = os.path.relpath(text, root) if text.startswith("/") else text
-        is_far_outside = path.startswith("../../")
+        is_far_outside = path.startswith("../../")  # such a path does not move with the checkout
         return project.secrets.mask(text if is_far_outside else path)
 
+    # The group that the read is about, if any.
     group = {read_log.GROUP: read.name, read_log.MEMBERSHIP: read.source}.get(read.kind)
     if group in project.inventory.unfilled:
         # An inventory script has listed no hosts in the group. For a prune, it is a missing input.
         read = read._replace(source="")
+    # The source names the file of `-e @FILE` that has set the variable, if there is one.
     if read.source == read_log.EXTRA_VARS:
         return read._replace(source=read.source + relative(project.extra_vars_files.get(read.name, "")))
     is_label = read.source.startswith("(")  # such as "(fact)", and so no path
@@ -185,6 +187,7 @@ class Renewals:
         update(self._ledger, self._transaction)
 
     def _transaction(self) -> Transaction:
+        """Return the writes that give each declared claim a new record, and add this run's reads to the older ones."""
         shared = _SharedDocuments(self._ledger)
         tasks = self._project.loader.tasks.values()
         tasks_name = shared.add(TASKS, sorted(set(map(task_digest, tasks))))
@@ -231,7 +234,10 @@ class Renewals:
     def _split_renewed(
         self, view: Ledger, scope: str, records: list[Renewal]
     ) -> tuple[list[Renewal], Mapping[str, list[int]]]:
-        """Return what remains of the older `records` of `scope`, and by host the claims that get a new one."""
+        """Return what remains of the older `records` of `scope`, and by host the claims that get a new one.
+
+        This also updates `_not_renewed`.
+        """
         if scope not in self._declared:
             return records, {}
         with_record = claims_of(records)
@@ -260,7 +266,7 @@ class Renewals:
         reads[_ALL_HOSTS].update(Read(read_log.OPTION, text) for text in extra_vars_files)
         for read_for, logged in project.reads.parts.items():
             match read_for:
-                case ("vars_files" | "meta", _, host):
+                case ("vars_files" | "meta", _, host):  # these were read for one host
                     reads[host] |= logged
                 case _:
                     reads[_ALL_HOSTS] |= logged
@@ -277,7 +283,7 @@ class Renewals:
         )
 
     def _read_set(self, host_reads: _HostReads) -> ReadSet:
-        """Return those of `host_reads` that are stored, as `portable` returns them."""
+        """Return the reads that a prune needs of `host_reads`, in the form that `portable` gives them."""
         project = self._project
         root = self._checkout.root
         reads = set(host_reads.of_controller)
@@ -285,6 +291,8 @@ class Renewals:
         for task_reads in host_reads.of_tasks:
             reads |= task_reads.all
             for condition_digest, read in task_reads.conditions:
+                # A condition that reads a result, a fact or a file may turn false because the work is done, and not
+                # because the resource is no longer wanted.
                 may_be_state = read.kind == read_log.STATE or read.source in (read_log.TASK, read_log.FACT)
                 if may_be_state:
                     conditions.add((condition_digest, portable(read, project, root)))
@@ -331,7 +339,7 @@ class ReadRecords:
         self._ledger = with_documents(self._ledger, RENEWALS, names)
 
     def of(self, entry: LedgerEntry, claim: Claim) -> ReadRecord | None:
-        """Return the record of `claim`. There is none if it was imported, or made by a release before 0.4."""
+        """Return the record of `claim`. There is none if the claim was imported, or made before pyplay 0.4."""
         renewal = self._of_scope(claim.stack, entry.key.scope).get(claim.order) or self._moved.get(claim.order)
         if renewal is None:
             return None

@@ -116,9 +116,10 @@ class Recording:
         return self._rollouts.rollouts[play].throttle if self._rollouts else 0
 
     def begin(self, actions: Iterable[str] = (), loaded: Iterable[str] | None = None) -> None:
-        """Record that the run has begun. An apply passes the first value of `RunRecord.loaded`.
+        """Record that the run has begun, with its inventory sources.
 
-        `actions` names the tasks without an undo. If the run does not end with all its results, they may have run.
+        `actions` names the tasks that cannot be undone. If the run does not end with all its results, they may have
+        run. An apply passes `loaded`: the digests of the tasks on whose changes other tasks are to act, as by a reload.
         """
         names = sorted(set(map(self._secrets.mask, actions)))
         sorted_loaded = None if loaded is None else sorted(loaded)

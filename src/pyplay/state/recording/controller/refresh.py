@@ -110,7 +110,10 @@ class _SecretWrites:
         return self._has_private_task or bool(self._project.secrets)
 
     def markers_of(self, entry: LedgerEntry, observed: Attributes | None, own: OwnChanges) -> tuple[str, ...]:
-        """Return `entry.secret`, with markers that hide the file's text if it has lines that no task rendered."""
+        """Return the value for `entry.secret`, the list of what must not be shown of the resource.
+
+        If the run has secrets, and the file's content is not what its task has written, the list gains `SECRET_TEXT`.
+        """
         if not self.are_in_use or SECRET_TEXT in entry.secret:
             return entry.secret
         is_path = entry.key.kind == "path"
@@ -127,9 +130,9 @@ class _SecretWrites:
     def with_checked(
         self, view: Ledger, machine: str, entries: Iterable[LedgerEntry], has_checked: Callable[[Key, Claim], bool]
     ) -> Iterable[Document]:
-        """Return the documents which say that the stack's files on `machine` are checked (see `ledger.secret_runs`).
+        """Return the documents which record that this run has checked the stack's files on `machine` for secrets.
 
-        A file counts as unchecked unless a task that writes it `has_checked` its content.
+        A file is excluded unless one of the tasks that write it `has_checked` its content. See `ledger.secret_runs`.
         """
         unchecked: list[LedgerEntry] = []
         for entry in entries:
@@ -161,8 +164,9 @@ class Refresh:
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
         # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
-        self._lost: dict[Key, Attributes] = {}  # the former values of what a failed call has changed
-        self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)  # by machine
+        self._before_failure: dict[Key, Attributes] = {}  # the former values of what a failed call has changed
+        # By machine: the paths that commands name in `creates` or `removes`. Drift checks them later.
+        self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)
         self._conditions = Conditions()
         # By machine: the routes that steps have used, by their host and text.
         self._routes: defaultdict[str, dict[tuple[str, str], JsonObject]] = defaultdict(dict)
@@ -199,6 +203,7 @@ class Refresh:
             if step.route and not result.unreachable:
                 self._contacts.setdefault((machine, result.host), contact)
                 self._routes[machine][result.host, dumps(step.route)] = step.route
+            # If a condition may skip the command next time, a missing `creates` path does not mean that it would run.
             if not is_conditional:
                 for path in command_paths_of(self._stack, result.host, step, self._project.secrets):
                     self._command_paths[path.machine].append(path)
@@ -212,13 +217,15 @@ class Refresh:
             self._contacts[report.key.scope, result.host] = contact
             self._add_report(report)
             if report.resource.changes and report.resource.before:
-                self._lost[report.key] = _former_values(report.resource) if result.failed and report.tainted else {}
+                is_broken = result.failed and report.tainted
+                self._before_failure[report.key] = _former_values(report.resource) if is_broken else {}
 
     def _add_report(self, report: Report) -> None:
+        """Note which task has changed or verified the resource of `report`, and which files it has written."""
         key = report.key
         resource = report.resource
         self._has_acted |= resource.changes or key.kind == ACTION
-        if key.kind == ACTION:
+        if key.kind == ACTION:  # the report is of work that cannot be undone, and names no resource
             if not traits_of(report.claim.module).runs_command:
                 self._unreported[key.scope].add(_task_of(report.claim))
             return
@@ -279,7 +286,10 @@ class Refresh:
             self._answers = dict.fromkeys(readers, DirectCallFailure(str(error)))
 
     def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
-        """Return a direct call for each machine that has something to read."""
+        """Return a direct call for each machine that has something to read, and choose the connection for it.
+
+        A machine on which a task may still be running is omitted.
+        """
         requests: defaultdict[str, list[Request]] = defaultdict(list)
         changed = [name for name, own in self._own.items() if own]
         scopes = {key.scope for key in (*self._ran, *self.intact)}.union(changed, self._unreported)
@@ -305,7 +315,10 @@ class Refresh:
         }
 
     def _scanners(self, requests: Mapping[str, Sequence[Request]]) -> dict[str, Scanner]:
-        """Return the last scans, for the machines that have `requests`, or that a step has reached."""
+        """Return the scans of the watched directories, for the machines that have `requests` or that a step reached.
+
+        This also adds the files of managed authorized keys to `baselines`, and chooses a connection for each machine.
+        """
         for machine, own in requests.items():
             keys = (each.entry for each in own if each.entry.key.kind == "authorized_key" and not each.entry.is_hidden)
             self.baselines.key_files[machine].update(entry.key.id.file for entry in keys)
@@ -321,6 +334,7 @@ class Refresh:
         """Whether the controller gets a baseline. Most playbooks use it only to reach other things, such as an API."""
         watched = self._project.settings.watched_directories
         contacts = (contact for (scope, _), contact in self._contacts.items() if scope == CONTROLLER)
+        # The user has chosen the watched directories, and a play runs on the controller without `delegate_to`.
         if watched != WATCHED_BY_DEFAULT and any(contact.target == contact.host for contact in contacts):
             return True
         if self.baselines.key_files.get(CONTROLLER):
@@ -345,7 +359,10 @@ class Refresh:
                 self._ran[entry.key].setdefault(claim.claimant, "")
 
     def _request_for(self, view: Ledger, entry: LedgerEntry) -> Request | None:
-        """Return what to ask the host about `entry`, or None if its reading stays as it is."""
+        """Return what to ask the host about `entry`, or None if its reading stays as it is.
+
+        This also chooses the connection to its machine, and notes in `_tasks` what its tasks manage in its tree.
+        """
         key = entry.key
         own = self._own[key.scope]
         if not (key in self._ran or entry.reading) or not entry.is_readable:
@@ -359,8 +376,8 @@ class Refresh:
             if not is_affected:
                 return None
         if entry.override and not entry.reading and len(ran) < _count_of_tasks(entry):
-            # Release 0.7 had no readings, and noted the harmless differences of all tasks in `override`. A reading
-            # after only some of the tasks would replace that, and the differences of the others would become drift.
+            # pyplay 0.7 had no readings, and noted the harmless differences of all tasks in `override`. A reading after
+            # only some of the tasks would replace that, and the differences of the skipped tasks would become drift.
             return None
         if ran and claim not in ran:
             claim = ran[-1]
@@ -439,9 +456,10 @@ class Refresh:
             yield from ((machine, f"the baseline was not updated: {error}") for machine in scans)
 
     def command_paths_edit(self, succeeded: Collection[str], *, is_partial: bool) -> Edit:
-        """Return the edit that records the paths which make commands of the hosts in `succeeded` unnecessary.
+        """Return the edit that records the `creates` and `removes` paths of the commands of the hosts in `succeeded`.
 
-        `is_partial` says that the run has omitted tasks, whose paths must stay.
+        A path is recorded unless its command would run again. `is_partial` says that the run has omitted tasks, whose
+        recorded paths must stay.
         """
         states = {machine: answer for machine, answer in self._answers.items() if isinstance(answer, MachineState)}
         unread = {
@@ -462,6 +480,7 @@ class Refresh:
         return transaction
 
     def _add_readings(self, view: Ledger, answer: MachineState, transaction: Transaction) -> None:
+        """Add one machine's new readings to `transaction`, and note in `_altered` what has changed after its task."""
         altered: set[str] = set()
         own = self._own[answer.machine]
         for key in self._written_trees.intersection(answer.trees):
@@ -485,9 +504,11 @@ class Refresh:
     def _with_reading(
         self, view: Ledger, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
     ) -> LedgerEntry:
-        """Return `entry` with its new reading.
+        """Return `entry` with its new reading, which says what a later drift check must expect.
 
-        Its manifest is added to `transaction`, and the names of what has changed after its task to `altered`.
+        A reading has the attributes that were found, and for a tree its manifest. It `is_unmet` if the task would
+        change the resource again at once, and `is_altered` if a later task has changed a file of the tree. A new
+        manifest is added to `transaction`, and the names of what has changed after its task to `altered`.
         """
         key = entry.key
         ran = self._claims_that_ran(entry)
@@ -498,6 +519,7 @@ class Refresh:
             return replace(entry, reading=AS_RECORDED, override="") if ran else entry
         old = Reading.of(entry)
         expected = expected_state(entry)
+        # If no task of the entry has run, it may still have been read before the apply. This stack's claims then count.
         claims = ran or [claim for claim in entry.claims if claim.stack == self._stack and key in self.intact]
         has_failed = any(claim.host not in self._succeeded for claim in claims)
         intact = Intact() if has_failed else self.intact.get(key, Intact())
@@ -505,8 +527,8 @@ class Refresh:
         if was_read:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own, intact)
         if has_failed and ran:
-            state = state_after_failure(entry, state, self._lost.get(key, {}))
-        # Unmet: its task would change it again at once, or that is unknown. Drift then ignores that task's call.
+            state = state_after_failure(entry, state, self._before_failure.get(key, {}))
+        # If the task's call would change the resource even now, or that is unknown, the call is no test for drift.
         is_unmet = key in answer.unmet or has_read_failed
         if not ran or has_failed:
             is_unmet = old.is_unmet
@@ -520,6 +542,7 @@ class Refresh:
             tasks = self._tasks[key]
             is_altered, paths = altered_files(earlier, tree, tasks, own, intact)
             if has_failed and not all(own.has_reported(path, tree.states.get(path)) for path in paths):
+                # A failed run has changed files that no task accounts for, so they must not become the expected state.
                 return replace(entry, reading="")  # drift then compares the files with what the task declares
             is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
             if paths and is_secret:
@@ -535,6 +558,7 @@ class Refresh:
             reading = reading._replace(manifest=digest, is_altered=is_altered)
         elif has_read_failed:
             reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
+        # What the tasks' calls would still change right after a successful apply is not drift later.
         override = entry.override
         if ran and not has_failed:
             override = Override.text(self._ledger.codec, answer.differences.get(key, ()))

@@ -3,9 +3,11 @@
 A *release* is an apply that had a new revision or changed a resource, together with its canaries and the failed
 attempts before it. Any other earlier apply stays, even if it was partial.
 
-A rollback is never a release. On the hosts in its `RunRecord.returned`, it and the runs that it reverted
-(`RunRecord.takes_back`) cancel each other. If it could not revert everything, they do so only once another apply
-follows, so that a repeated rollback does not go further back.
+A rollback is never a release. Once it has reverted some runs on a host, it and those runs cancel each other there: the
+next rollback ignores them all, and goes further back. If it could not revert everything, they cancel each other only
+once another apply follows, so that repeating the rollback tries the same release again.
+
+A canary is an apply of the same revision to only some hosts. A run's `selection` has options such as `--tags`.
 """
 
 from __future__ import annotations
@@ -42,7 +44,7 @@ class _Attempt(NamedTuple):
 
     @property
     def has_failed(self) -> bool:
-        """Whether it has failed, or was undone. A run without a revision does not say."""
+        """Whether the run has failed, or was undone. That is recorded only for a run with a revision."""
         return bool(self.run.revision) and (self.run.undone or not self.run.succeeded)
 
     @property
@@ -55,7 +57,7 @@ class Subject:
     """The runs that a rollback reverts, among the `runs` of one stack.
 
     Attributes:
-        taken: The hosts of each run that is reverted, by its name. A run that is cancelled already has none.
+        taken: By the name of each run to revert, its hosts. A run that an earlier rollback has cancelled has none.
         release: The newest apply of the release, unless a run is `named`.
         named: The run that the user has named as the target, if any.
         selection: The options that select the tasks of the rollback, such as `tags`.
@@ -106,7 +108,11 @@ class Subject:
         return self._changes_by_run[run.name]
 
     def targets(self, changes: NetChanges) -> dict[str, RunRecord]:
-        """Return for each host that has one the last successful apply that ran the tasks which made `changes`."""
+        """Return, by host, the apply whose revision the rollback uses. A host without a successful apply is omitted.
+
+        That is the last successful apply which has run the tasks that made `changes`. If there is none, as when all
+        earlier applies had other `--tags`, it is the last successful one.
+        """
         runs_with_tasks: defaultdict[str, set[str]] = defaultdict(set)  # by host, runs that ran one of those tasks
         for goal in changes.goals.values():
             if previous := goal.records[0].previous:
@@ -117,6 +123,7 @@ class Subject:
             if _covers(run.selection, self.selection) or run.name in runs_with_tasks[host]:
                 return True
             own = _digests_by_task(each for each in self.changes_of(run).actions if each.claims[0].host == host)
+            # It has also run those tasks if it ran one of the same actions, with other arguments.
             return any(actions.get(task, digests) != digests for task, digests in own.items())
 
         targets: dict[str, RunRecord] = {}
@@ -135,14 +142,17 @@ class Subject:
             name: {(each.claims[0].host, digest_of(each)) for each in self.changes_of(run).actions}
             for name, run in target_runs.items()
         }
+        # An action counts unless the target's run had the same one, with the same arguments.
         for action in changes.actions:
             host, digest = action.claims[0].host, digest_of(action)
             if not (digest and host in targets and (host, digest) in known[targets[host].name]):
                 hosts.add(host)
+        # A rolling play that has stopped halfway may have left its hosts drained.
         started = {record.entry.last_claims[0].host for record in changes.records}
         for run in self.taken_runs:
             for unfinished in unfinished_of(self._ledger, run).values():
                 hosts.update(started.intersection(unfinished))
+        # An open intent is a change whose outcome is unknown.
         entries = (intent.entry for intent in all_intents(self._ledger))
         hosts.update(each.claims[0].host for each in entries if each.run in self.taken)
         return (hosts | self.unrecorded_hosts) & self.hosts
@@ -172,6 +182,7 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
     if newest is None:
         return None
     earlier = attempts[: attempts.index(newest)]
+    # A first installation has no canaries: the earlier applies were for other hosts.
     is_update = any(not _managed_hosts(newest.hosts).isdisjoint(each.completed) for each in earlier)
     hosts = _managed_hosts(newest.hosts)
     taken = {newest.run.name: newest.hosts}
@@ -179,6 +190,7 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
     staying: defaultdict[str, list[Mapping[str, Any]]] = defaultdict(list)  # by host, the selections of good applies
     for each in reversed(earlier):
         run = each.run
+        # The hosts on which no later successful apply has run all the tasks of this one.
         own = {host for host in each.hosts if not any(_covers(later, run.selection) for later in staying[host])}
         is_related = _covers(run.selection, newest.run.selection) or _covers(newest.run.selection, run.selection)
         is_failed_attempt = each.has_failed and is_related and not hosts.isdisjoint(own)
@@ -216,9 +228,9 @@ def _cancelled_hosts(runs: Sequence[RunRecord]) -> defaultdict[str, set[str]]:
     cancelled: defaultdict[str, set[str]] = defaultdict(set)
     last_apply = max((run.name for run in runs if run.operation == "apply" and not run.rolls_back_to), default="")
     for run in reversed(runs):
-        if run.has_remainder and run.name > last_apply:
+        if run.has_remainder and run.name > last_apply:  # an incomplete rollback, which no apply has followed
             continue
-        reverted, returned = run.takes_back, set(run.returned)
+        reverted, returned = run.takes_back, set(run.returned)  # the runs that a rollback reverted, and on which hosts
         if run.rolls_back_to and reverted is None:  # pyplay 0.10 recorded neither field
             reverted = [name for name in names if run.rolls_back_to < name < run.name]
             returned = set(run.seen).difference(run.incomplete) if run.rolls_back_to in names else set[str]()
@@ -232,6 +244,7 @@ def _cancelled_hosts(runs: Sequence[RunRecord]) -> defaultdict[str, set[str]]:
 
 
 def _attempts(runs: Sequence[RunRecord]) -> list[_Attempt]:
+    """Return each of `runs` with the hosts on which no rollback has cancelled it."""
     cancelled = _cancelled_hosts(runs)
     attempts: list[_Attempt] = []
     revisions: dict[str, str] = {}  # by host
@@ -245,13 +258,17 @@ def _attempts(runs: Sequence[RunRecord]) -> list[_Attempt]:
 
 
 def _is_release(ledger: Ledger, attempt: _Attempt, *, is_last: bool) -> bool:
+    """Whether `attempt` had a new revision, changed a resource, or is the last apply and has failed."""
     if attempt.is_new or (is_last and attempt.has_failed):
         return True
     return attempt.run.may_have_changed and bool(NetChanges(ledger, {attempt.run.name: attempt.hosts}).changed_hosts)
 
 
 def _is_canary(attempt: _Attempt, release: _Attempt) -> bool:
-    """Whether `attempt` tried `release` on some hosts. One without a new revision follows a branch or the like."""
+    """Whether `attempt` tried `release` on only some of its hosts.
+
+    A release may have no new revision, as when its tasks deploy the head of a branch. Then neither may its canary.
+    """
     if (attempt.run.revision, attempt.run.selection) != (release.run.revision, release.run.selection):
         return False
     if release.is_new:
@@ -269,7 +286,7 @@ def _managed_hosts(hosts: set[str]) -> set[str]:
 
 
 def _covers(wider: Mapping[str, Any], narrower: Mapping[str, Any]) -> bool:
-    """Whether the selection `wider` is known to have all tasks of `narrower`."""
+    """Whether the options `wider`, such as `--tags`, are known to select all tasks that `narrower` selects."""
     has_only_tags = list(wider) == list(narrower) == ["tags"]
     return wider in ({}, narrower) or (has_only_tags and set(wider["tags"]).issuperset(narrower["tags"]))
 
@@ -295,7 +312,8 @@ def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None
     before = (each for each in reversed(runs) if each.name < names[0] and each.revision and each.succeeded)
     named = next((each for each in before if not _managed_hosts(_hosts_of(each)).isdisjoint(subject.hosts)), None)
     words = ["pyplay", "rollback"]
-    # A command that names its target stays right after later applies. But it cannot skip a good apply between attempts.
+    # Name the target if that reverts the same runs, because such a command stays right after later applies. It would
+    # revert more if a successful apply lies between the release's attempts.
     if named and [each.name for each in runs_after(ledger, runs, named).taken_runs] == names:
         words.append(named.name)
     if workspace:

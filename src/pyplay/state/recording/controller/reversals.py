@@ -66,7 +66,10 @@ def _digest(codec: RowCodec, inputs: str, states: Iterable[str]) -> str:
 
 
 class _Change(NamedTuple):
-    """A step that changed `host`. `lacked` says for each changed resource whether its line or block was missing."""
+    """A step that changed `host`. `inputs` is a digest of its task and arguments.
+
+    `lacked` has each subject that it changed. The value is true if the step added a line or block that was missing.
+    """
 
     host: str
     inputs: str
@@ -80,7 +83,8 @@ class AppliedReversals:
         self._codec = codec
         self._changes: list[_Change] = []
         self._states: defaultdict[Key, list[tuple[int, str]]] = defaultdict(list)  # before each change, by subject
-        self._restored: dict[tuple[int, Key], str] = {}  # by change and subject, the state to which that has returned
+        # The changes that were reversed, by their index in `_changes` and their subject: the state that was restored.
+        self._restored: dict[tuple[int, Key], str] = {}
 
     def add(self, host: str, steps: Iterable[Step]) -> None:
         """Note the changes among the `steps` that `host` has run."""
@@ -132,7 +136,10 @@ class PlannedReversals:
         self._changed: set[Key] = set()  # by other steps of the plan
 
     def repeats(self, host: str, step: Step) -> bool:
-        """Whether the next `step` of `host` is one that the last apply has reversed, and finds the same state."""
+        """Whether `step` is one that the last apply on `host` has reversed, and finds the same state.
+
+        Call this for each step in order. It notes the matches for `broken_hosts`, and what the other steps change.
+        """
         changing = {_subject_of(host, step, each): each for each in step.resources if each.changes}
         if (recorded := self._recorded(host)) and self._may_repeat(host, step):
             inputs = _inputs_of(step)
@@ -145,6 +152,11 @@ class PlannedReversals:
         return False
 
     def _may_repeat(self, host: str, step: Step) -> bool:
+        """Whether `step` can match a recorded one.
+
+        It cannot if it is undecided, replaces something, has a value such as `state: latest` (`moving`), or follows
+        another step's change of its subject.
+        """
         if step.verdict not in (Verdict.NONE, Verdict.CHANGE) or step.replacement:
             return False
         return not any(each.moving or _subject_of(host, step, each) in self._changed for each in step.managed)

@@ -29,9 +29,10 @@ if TYPE_CHECKING:
 
 
 class RolloutRecorder(ForwardingObserver):
-    """Collects the fields `rollouts` and `unfinished` of the record of `run`. `mask` hides secrets in an address.
+    """Collects, for the record of `run`, each play's batches (its rollout) and the hosts that did not finish it.
 
-    A rolling play's fields are written before each batch, so that they survive a crash. Its methods raise LedgerError.
+    A rolling play is written before each batch, so that its record survives a crash. `mask` hides secrets in an
+    address. The methods raise LedgerError.
     """
 
     _batch: Batch

@@ -67,8 +67,8 @@ def lost_sources(
 ) -> list[Diagnostic]:
     """Return an error for each inventory source that cannot be read, although the last apply with it has read it.
 
-    `generated` selects the missing sources that the playbook may yet generate, instead of all the others.
-    `basis` is that of the plan, which may have been made in another checkout. Raises LedgerError.
+    A playbook may generate a missing source itself. With `generated`, only such sources are checked, and without it
+    only the rest. `basis` is that of the plan, which may have been made in another checkout. Raises LedgerError.
     """
     parsed = project.inventory.parsed
     if all(parsed.values()):
@@ -94,7 +94,10 @@ def lost_sources(
 
 
 def _may_be_generated(source: str, project: Project) -> bool:
-    """Whether `source` is missing, and the tasks before a refresh of the inventory name it, or are all local."""
+    """Whether `source` is missing, but the playbook may write it before a `meta: refresh_inventory`.
+
+    That is assumed if an earlier task names the file, or if all earlier tasks that manage something run locally.
+    """
     if inputs.exists(source):
         return False
     is_named, is_local = False, True

@@ -40,7 +40,7 @@ class StepSignatures:
         return {host: record.steps for host, record in self._records.items() if record.steps}
 
     def reversals(self, host: str) -> tuple[str, ...]:
-        """Return the changes that the last apply on `host` has reversed."""
+        """Return the digests of the changes that the last apply on `host` made and then reversed (see `reversals`)."""
         return self._records[host].reversals if host in self._records else ()
 
     def _of(self, host: str) -> StepDigests:
@@ -100,6 +100,7 @@ class StepSignatures:
         def with_applied_steps(record: HostRecord) -> HostRecord:
             host = record.host
             ran: list[str] = []
+            # `shown` gets the undecided steps that the plan has listed, and that the apply has then skipped.
             shown: list[str] = []
             for step in plan.hosts[host].steps:
                 if step.signature and has_run(host, step):

@@ -72,6 +72,7 @@ class _VanishedSearch:
         for entry in obsolete:
             path = PurePosixPath(entry.key.id.file)
             is_inside = not gone_paths.isdisjoint(map(str, (path, *path.parents)))
+            # For a file that was unpacked from an archive, `along[0]` is that archive.
             is_of_gone_archive = all(claim.is_of_member and claim.along[0] in gone for claim in entry.claims)
             if entry.key.id in gone or is_inside or is_of_gone_archive:
                 yield entry
@@ -81,7 +82,8 @@ class _VanishedSearch:
         kind = kind_of(entry.key.kind)
         if not (kind.affects_one_path or kind.is_tree) or not entry.is_readable or entry.key in self._planned:
             return False
-        if entry.attributes is None:  # a task has deleted it, and the plan's orphans release such an entry
+        # A task has deleted the file. The search for orphans drops such an entry.
+        if entry.attributes is None:
             return False
         return bool(entry.claims) and all(map(self._has_ended, entry.claims))
 
@@ -90,7 +92,7 @@ class _VanishedSearch:
         # A lifecycle rule may protect the resource, or have a prune run an action.
         if claim.stack != self._stack or claim.lifecycle or not claim.present:
             return False
-        if claim.is_of_member:
+        if claim.is_of_member:  # the file was unpacked from an archive, and has no declaration of its own
             return True
         if (claim.host, claim.order) not in self._orphans:
             return False

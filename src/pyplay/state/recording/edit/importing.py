@@ -69,7 +69,8 @@ def _record(
     recorded = (entry for scope in scopes for entry in ledger.entries(scope).values())
     in_stack = {entry.key for entry in recorded if matches(entry, patterns=(), stack=basis.stack)}
     new = [report for report in matching if report.key not in in_stack]
-    # These differ from what their tasks declare. As accepted drift, a plan checks them even under `--no-refresh`.
+    # These resources differ from what their tasks declare, so their entries are marked as `accepted` drift. A plan with
+    # `--no-refresh` does not trust such an entry: it asks the host, and so still finds the change.
     differing = {report.key for report in new if report.resource.changes}
     transaction = Writer(ledger, recording.run).transaction_for(list(map(_as_unchanged, new)))
     written = [row for row in transaction.put if isinstance(row, LedgerEntry)]

@@ -107,11 +107,11 @@ class Purge:
         self._forgotten: list[LedgerEntry] = []
 
         if names:
-            selected = {self._find(name).stands_for for name in names}
+            selected = {self._find(name).stands_for for name in names}  # a prune's changes are stored under its apply
         else:
             selected = {run.name for runs in self._stacks.values() for run in self._all_but_newest(runs, keep)}
             self._remove_replaced_machines(stack)
-            if not keep:  # a run that stays may need them for its undo
+            if not keep:  # only then forget what a destroy has left: a run that stays may need it for its undo
                 self._forgotten = [entry for entry in self._left if self._has_ended(entry.ended[0].stack)]
                 self.removals.remove += self._forgotten
         self._needed_by = self._needed_revisions(selected, is_by_name=bool(names))
@@ -183,6 +183,7 @@ class Purge:
             stored.write(stored.value._replace(entries=kept), self.removals)
 
     def _losses(self, run: RunRecord) -> list[str]:
+        """Return a phrase for each thing that `run` loses in the purge."""
         losses: list[str] = []
         if run.name in self._with_records:
             losses.append("its undo data, so it cannot be undone or rolled back")

@@ -85,8 +85,10 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
     if args is None or task.kind is TaskKind.HANDLER or result.get("skipped") or only_changes_caches(calls):
         return {}
     if changed := [each for each in resources if each.changes]:
+        # An `opaque` change has further effects that the host could not report.
         has_unknown_effects = any(each.opaque and each.id.kind == "path" for each in changed)
         return {"may_write": True} if has_unknown_effects else {}
+    # No resource has changed. The item has still acted if a module says so, or if a command or a writing request ran.
     has_acted = (
         any(call.changed for call in calls)
         or (result.get("changed") and not task.changed_when)

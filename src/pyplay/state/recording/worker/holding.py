@@ -79,17 +79,17 @@ class Holding:
     """Decides in a worker what the revision's tasks may change.
 
     Attributes:
-        drains: The `pre_tasks` and `post_tasks` of rolling plays.
+        drains: The `pre_tasks` and `post_tasks` of rolling plays, which take a host out of service and return it.
         draining_plays: The addresses of the rolling plays that have `pre_tasks`.
         touched: The resources that the reverted runs changed.
-        transient: Those that an apply changes and then restores, as a drain does.
-        rewritten: The files and trees that they changed as a whole, as keys of paths. All in them counts as touched.
+        transient: The resources that an apply changes and then restores, as a drain does.
+        rewritten: The files and trees that the reverted runs changed as a whole. All in them counts as touched.
         tasks: The host, stable address and loop key of each task that changed something in those runs.
-        free: The hosts, and the hosts with a task's stable address, for which nothing is held.
+        free: The hosts, and the pairs of a host and a task's stable address, for which nothing is held.
         removed: The resources that other runs have removed since the revision was applied.
-        frozen: The resources and files that no task may change, because they get their state from the record.
-        restored: Those of them that change. Their tasks report that as their own change.
-        reverts: In a plan, by host, the reverts that are still to be added to the forecast.
+        frozen: The resources and files that no task may change, because the rollback restores them from the ledger.
+        restored: Those of `frozen` that the rollback does change. Their tasks report that as their own change.
+        reverts: In a plan, by host, the changes of `restored` that are still to be added to the forecast.
         as_wanted: In an apply, the resources that its plan found as declared. Only the rollback can have changed them.
         held: In an apply, the resources that its plan has held.
     """
@@ -115,7 +115,11 @@ class Holding:
     _running_plays: dict[int, bool] = field(default_factory=dict[int, bool])  # by id: whether `Roles.reached` run it
 
     def task_for(self, context: TaskContext, task: Task, host: str, *, contacts_host: bool) -> Task:
-        """Return `task` as `host` runs it. An idle host skips its work, and cannot fail the others."""
+        """Return `task` as `host` runs it. On an idle host, it is skipped, or else runs without failing or notifying.
+
+        It runs there if it needs no host, only reads, registers a result that other hosts may need, or is to be checked
+        (`Roles.reads_all`).
+        """
         play = context.plays[task.play_id]
         if not self._is_idle(context, play, task, host):
             return task
@@ -130,6 +134,11 @@ class Holding:
         return replace(task, ignore_errors=True, ignore_unreachable=True, notify=())
 
     def _is_idle(self, context: TaskContext, play: Play, task: Task, host: str) -> bool:
+        """Whether `host` is idle for `task`.
+
+        A host that is not affected still works in two cases: it runs a `run_once` task for a batch with an affected
+        host, or the reverted runs reached it and the play has no affected host and no drain.
+        """
         roles = self.roles
         if host in roles.affected:
             return False
@@ -145,7 +154,7 @@ class Holding:
         return not (host in roles.reached and self._running_plays[play.id])
 
     def reverts_before(self, item: ItemRun, machine: Callable[[], str]) -> list[Resource]:
-        """Return the reverts that are due before `item` on its `machine`. Each is returned only once."""
+        """Return the reverts that are due before `item` on its `machine`, and remove them from `reverts`."""
         waiting = self.reverts.get(item.host, [])
         due = [each for each in waiting if Address(item.task.address).is_at_or_inside(each.address) or not each.address]
         if not due:
@@ -171,7 +180,9 @@ class Holding:
     async def _send(
         self, call: _TaskCall, examiner: Callable[[RemoteCall], Awaitable[Finding]]
     ) -> tuple[Finding, bool]:
+        """Try `call` in check mode. Then make it or, if it must be held, return a result without changes."""
         remote, name, args, options = call.call
+        # These calls manage nothing: a poll of an async job, a download (`sink`), and an action's own check-mode call.
         is_auxiliary = name == JOB_STATUS or "sink" in options or options.get("check_mode")
         if is_auxiliary or call.item.task.kind is TaskKind.HANDLER or not traits_of(name).may_manage:
             return await examiner(call.call), False
@@ -179,12 +190,13 @@ class Holding:
             probe = await examiner(call.call)
         else:
             known = {option: options[option] for option in ("blobs", PREFETCHED) if option in options}
-            rechecked = await options[RECHECK]() if RECHECK in options else None
+            rechecked = await options[RECHECK]() if RECHECK in options else None  # an answer that was fetched ahead
             probe = rechecked or await examine(remote, name, args, Terms(identify=True), check_mode=True, **known)
         resources = {call.key_of(each): each for each in probe.resources if each.change is not Change.READ}
         if not self._must_hold(call, probe, resources):
             finding = probe if call.is_probe else await examiner(call.call)
             created = (each for each in finding.resources if each.before is None and each.changes)
+            # A path that the rollback has just created is its own, so later tasks may change all in it.
             self.rewritten.update(file_of(call.key_of(each)) for each in created if _is_path(each))
             return finding, False
         self._not_created.update(key for key, each in resources.items() if each.before is None)
@@ -196,7 +208,7 @@ class Holding:
         return replace(probe, result=result, resources=reads, unsure=False), self._names_any(resources, self.restored)
 
     def _names_any(self, keys: Collection[Key], among: Collection[Key]) -> bool:
-        """Whether one of `keys` is `among` those keys, or lies in a file that is and is not `transient`."""
+        """Whether one of `keys` is `among` those keys. Unless a key is `transient`, its file counts too."""
         return any(key in among or (file_of(key) in among and key not in self.transient) for key in keys)
 
     def _must_hold(self, call: _TaskCall, probe: Finding, resources: Mapping[Key, Resource]) -> bool:
@@ -205,6 +217,7 @@ class Holding:
         if self._names_any(resources, self.frozen):
             return True
         if self._is_idle(item.context, item.play, item.task, item.host):
+            # An idle host makes a call only to register its result, and only if it manages and changes nothing.
             return bool(resources or probe.result.get("changed") or not item.task.register)
         if item.host in self.free or (item.host, stable_address(item.task.address)) in self.free:
             return False
@@ -222,7 +235,11 @@ class Holding:
         return not all(self._may_change(call, key, each) for key, each in named.items())
 
     def _may_change(self, call: _TaskCall, key: Key, resource: Resource) -> bool:
-        """Whether the rollback may make the change `resource`."""
+        """Whether the rollback may make the change `resource`.
+
+        It may change what the reverted runs have changed, start a service, and create a missing file again. It must not
+        restore what another run has removed.
+        """
         if key in self.touched or key in self.transient or _starts_service(resource):
             return True
         if not self.rewritten.isdisjoint(at_and_above(key)):
@@ -232,6 +249,7 @@ class Holding:
         if key.scope not in self._entries:
             self._entries[key.scope] = self.ledger.entries_without_members(key.scope)
         entry = self._entries[key.scope].get(key)
+        # The apply's plan found nothing to change, or the ledger lacks the resource. So the rollback caused this.
         if self.as_wanted is not None and (key in self.as_wanted or entry is None):
             return True
         if resource.before is not None or not _is_path(resource):

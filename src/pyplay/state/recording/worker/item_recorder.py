@@ -3,8 +3,10 @@
 Each module call is routed through `examine`, so that the host reports the resources that the call manages. The calls
 are then summarized as a `Step`, which `task_recorder` returns with the task's result.
 
-The recorder decides nothing: a plan or an apply passes in the function that makes each call, and so adds its
-predictions or checks.
+A plan or an apply passes in the function that makes each call, and so adds its predictions or checks. The recorder
+itself intervenes in three cases. It enforces `prevent_destroy`, it lets a rollback hold a call (see `holding`), and it
+reports `changed` for a pending load. That is a change of an earlier run on which the later tasks, such as a reload with
+`when: conf is changed`, have yet to act.
 
 The recorder hooks into the item's run through `ItemParts`, which are middleware around the item and its calls. With
 look-ahead, the same item may be started twice. In this file, `str.__str__` turns a string from YAML, which carries its
@@ -170,10 +172,13 @@ class ItemRecorder:
         return Verdict.NONE
 
     def _has_only_pending_change(self) -> bool:
-        """Whether the item has changed nothing, but must say `changed` for a pending load or for a rollback."""
+        """Whether the item has changed nothing, but must report `changed` so that later tasks act.
+
+        That is so if it has a pending load, or if a rollback has restored its resource from the ledger.
+        """
         item = self.item
         view = self.ledger_view
-        # `view.loads` has the items that have one. Only a task with `register` can tell others that it has changed.
+        # `view.loads` has the items with a pending load. Only a task with `register` can tell others that it changed.
         may_be_pending = self._is_restored or (view is not None and view.loads and item.task.register)
         if view is None or not may_be_pending or any(each.changes for each in self.resources):
             return False
@@ -291,7 +296,11 @@ class ItemRecorder:
         return examine(call.remote, call.name, call.args, terms, **call.options)
 
     async def send(self, call: RemoteCall, examiner: Examiner) -> Finding:
-        """Make `call` with `examiner`. With a ledger, note where and as whom it ran, and whether it was interrupted."""
+        """Make `call` with `examiner`, and return its outcome.
+
+        With a ledger, this also refuses a call that would destroy a protected resource, and lets a rollback hold it. It
+        notes where and as whom the call ran, and whether it got an answer.
+        """
         known_finding: Callable[[], Finding] | None = call.options.get(KNOWN_FINDING)
         if self.ledger_view is None:
             return known_finding() if known_finding else await examiner(call)
@@ -304,6 +313,8 @@ class ItemRecorder:
             protections = self.ledger_view.protections
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
         identifying_call = call._replace(options={**call.options, "identify": True})  # the host adds its machine id
+        # A plan that asks its hosts also sends the calls that later tasks are expected to make, to save round trips.
+        # One with `--no-refresh` (`trusts`) has no need for that. `early_answers` stores the replies.
         if self.item.context.early_answers and not (self.ledger_view.records or self.ledger_view.trusts):
             last_calls = self.ledger_view.last_calls
             identifying_call = await last_calls.reading_ahead(self.item, self.claimant, identifying_call)
@@ -321,6 +332,7 @@ class ItemRecorder:
         return finding
 
     async def _unless_held(self, call: RemoteCall, examiner: Examiner) -> Finding:
+        """Make `call`, unless a rollback holds it. Note if the rollback restores its resource from the ledger."""
         view = self.ledger_view
         if view is None or view.holding is None:
             return await examiner(call)
@@ -377,7 +389,8 @@ class ItemRecorder:
     def _for_ledger(self, call: Call, finding: Finding, call_options: Mapping[str, Any]) -> Call:
         """With a ledger, return `call` with its secrets marked, and bound to the machine that has answered it.
 
-        If the run writes to the ledger and the call was made in check mode, the call's resources are dropped instead.
+        If the run writes to the ledger, this also passes on the text that a `copy` has sent, for later diffs. A call
+        that such a run makes in check mode has changed nothing, so its resources are dropped.
         """
         ledger_view = self.ledger_view
         if ledger_view is None:

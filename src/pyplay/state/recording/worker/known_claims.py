@@ -38,7 +38,7 @@ class KnownClaims:
         self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
 
     def holds(self, report: Report) -> bool:
-        """Whether `report` need not be sent. The apply needs a `listing` for the tree's manifest."""
+        """Whether `report` need not be sent, since the ledger has it. A `listing` is always needed, for a manifest."""
         must_be_sent = report.tainted or report.resource.listing or hash(report.key) in self._outdated
         return not must_be_sent and self.has_claim(report)
 
@@ -92,6 +92,7 @@ def is_reliable(entry: LedgerEntry) -> bool:
 
 
 def _marks_text(secret: Sequence[str]) -> bool:
+    """Whether the markers `secret` of an entry say if the text of its file may be shown."""
     return SECRET_TEXT in secret or NO_DIFF in secret or PLAIN_TEXT in secret
 
 

@@ -61,7 +61,10 @@ class LastCalls:
         self._arguments: dict[str, ModuleOptions | None] = {}  # by digest; hosts share most of them
 
     async def reading_ahead(self, item: ItemRun, claimant: Claimant, call: RemoteCall) -> RemoteCall:
-        """Return the probe `call` of `item`. If the ledger records it, it also sends the recorded calls that follow."""
+        """Return the check-mode `call` of `item`, set up to also send the recorded calls of the tasks after it.
+
+        The call is returned unchanged if the ledger does not record it.
+        """
         # Arguments may be secret, so they go only to the machine that has had them before. It must have answered once.
         binding = self._machines.binding_of(claimant.machine)
         if not (binding and call.remote.request.check_mode and await may_read_ahead(item, call)):
@@ -74,6 +77,7 @@ class LastCalls:
         return call._replace(options={**call.options, "early_answer": read_ahead})
 
     def _calls_in(self, host: str, play: str, binding: str) -> _PlayCalls:
+        """Return the calls that the machine with `binding` has answered in `play`, in their recorded order."""
         latest = self._in_latest_play.get(host)
         if latest is not None and (latest.play, latest.binding) == (play, binding):
             return latest
@@ -106,7 +110,7 @@ class LastCalls:
                     self._recorded[claim.host].append(recorded)
 
     def _only_claims(self, host: str, entries: Iterable[LedgerEntry]) -> list[Claim]:
-        """Return a claim for each loop item that has made just one call. The files of a tree are checked together."""
+        """Return the claims of the loop items that made just one call. Copying a tree makes several, for example."""
         by_item: defaultdict[tuple[str, str], dict[str, Claim]] = defaultdict(dict)
         for entry in entries:
             for claim in entry.claims:

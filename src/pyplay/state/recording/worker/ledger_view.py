@@ -77,7 +77,7 @@ class LedgerView:
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
         self.signs_steps = False  # in a plan, whether steps need their signatures (see `predict.worker.signatures`)
         self.notes_variable_reads = False  # in a plan with `--skip-unchanged`
-        self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `load_work`)
+        self.loads: Mapping[str, set[str]] = {}  # by host, the items with a pending load; see `owes_change`
         self.holding: Holding | None = None  # in a rollback
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
 
@@ -124,7 +124,10 @@ class LedgerView:
         return self._recorded_answers.resources_of(machine, claimant, args)
 
     def owes_change(self, host: str, address: str, item: str | None = None) -> bool:
-        """Whether the task at `address` must say `changed` for a pending load: for `item`, or else for any item."""
+        """Whether the task at `address` must report `changed`, for `item` or else for any item.
+
+        It must if it has a pending load: an earlier run made its change, and ended before later tasks could act on it.
+        """
         if not (subjects := self.loads.get(host)):
             return False
         from pyplay.history.pending_work import name_digest, task_key  # noqa: PLC0415  # rarely needed
@@ -201,7 +204,10 @@ class LedgerView:
         self._running_task(host, address).texts[digest] = text
 
     def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
-        """Return the resources and machines that the controller must record for one task's `steps`, or None."""
+        """Return what the controller must record for one task's `steps`, or None.
+
+        Call this once, when the task has ended: it consumes what the `note_*` methods have gathered.
+        """
         new_reports: list[Report] = []
         for step in steps:
             may_be_irreversible = step.irreversible or step.may_write

@@ -134,7 +134,8 @@ def check_removals(
         # With `destroy: false`, or if a user only loses some groups, the resource stays.
         stays = removal.has_destroy_false or removal.revoked
         if removal.disposition in verbs and not stays:
-            whole = removal.disposition is Disposition.REMOVE and removal.rule.data  # it goes with all that it holds
+            # Removing a resource that holds data (`rule.data`) also destroys the resources in it.
+            whole = removal.disposition is Disposition.REMOVE and removal.rule.data
             yield from protections.against(removal.key, f"{command} would {verbs[removal.disposition]}", whole=whole)
 
 

@@ -89,7 +89,7 @@ def _shared_files(entries: Sequence[LedgerEntry]) -> set[str]:
 
 
 def _shared_trees(entries: Sequence[LedgerEntry], arguments_of: Callable[[str], ModuleOptions | None]) -> set[str]:
-    """Return the paths that lie in another call's tree, such as that of `unarchive` or `recurse`, and its top."""
+    """Return the paths that one call manages inside another's tree, as of `unarchive`, and those trees' tops."""
     claims = [(entry.key.id, claim) for entry in entries for claim in entry.claims if not claim.implied]
     trees = {
         resource.file: claim.arguments

@@ -51,7 +51,7 @@ class RecordedIds:
         task keeps its resource, which may thus be renamed.
         """
         refuse_ahead()  # wait for the task's turn: the earlier task gets a resource that two tasks could keep
-        table = ById(**declaration.by_id)
+        table = ById(**declaration.by_id)  # says which options name the resource, and which result has its id
         host = item.host
         name_is_id = not table.result
         task_chooses_ids = any(texts_at(args, option) for option in table.selectors)  # as with `instance_ids`
@@ -68,11 +68,13 @@ class RecordedIds:
         if of_task and _is_positional(item, key, records):
             of_task = []
 
-        # By name, together with the options that no update can change. A nameless call can match only its own task.
+        # First match by name, together with the options that no update can change. A call without a name can match only
+        # the resources of its own task.
         terms = table.search_terms(args)
         eligible = free if name else of_task
         ids = [record.id for record in eligible if record.args and table.search_terms(record.args) == terms]
-        # By address. `state: absent` with a new name must not remove the resource that has the old one.
+        # Then match by the task's address, but not for `state: absent`: with a new name, that must not remove the
+        # resource which has the old one.
         if not ids and of_task and not has_any_value(args, declaration.absent):
             ids = _ids_of_last_call(of_task)
         if name:

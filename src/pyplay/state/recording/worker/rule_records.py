@@ -81,7 +81,7 @@ class RuleRecords:
         self._started[task.play_id][task] = None
 
     def result_received(self, host: str, steps: Sequence[Step]) -> None:
-        """Record the steps of a task."""
+        """Note the steps of a task: for later triggers, and so that a new `prevent_destroy` rule holds at once."""
         self.history.add(host, steps)
         for step in steps:
             if self._is_planning and step.calls and (host, step.address) in self._trigger_tasks:
@@ -104,7 +104,10 @@ class RuleRecords:
         return tasks
 
     def has_fired_elsewhere(self, host: str, watch: Watch) -> bool:
-        """Whether a run that the ledger has not recorded has already made the change that `watch` names."""
+        """Whether a run that the ledger has not recorded has already made the change that `watch` names.
+
+        `watch` is an item of `replace_triggered_by`: a task, and optionally its loop item and one attribute.
+        """
         steps = self._trigger_steps.get((host, watch.address), ())
         changed: set[str] = set()
         for step in steps:

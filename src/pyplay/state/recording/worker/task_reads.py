@@ -148,7 +148,8 @@ class _LoggedTask(ReadLog):
         """Return the field of `TaskReads` for `part`, which is not a false condition, or "" if it decides nothing."""
         traits = traits_of(self._task.resolved_action)
         if traits.layer in ("set_facts", "include_vars") or traits.regroups:
-            return "deciding"  # for the tasks that read its variables or groups
+            # Its reads decide for the later tasks that use its variables or groups.
+            return "deciding"
         keyword = part[0]
         if keyword == "when":
             return ""  # a condition that holds excludes nothing
