@@ -2,7 +2,10 @@
 
 A run scans a machine before it first changes it, and again at its end. Only what differs between those scans is the
 run's own work. In between, the baseline's header has an `OpenRun`. If the last scan never happens, as after an
-interrupt, change times tell the run's work from later edits.
+interrupt, the files' change times tell the run's work from later edits.
+
+A route says as which user a machine is scanned. Root sees more than a login user. Besides files, a scan has items
+such as `user:bob` and `key:FILE#FINGERPRINT`.
 """
 
 from __future__ import annotations
@@ -68,7 +71,7 @@ class BaselineUpdate:
         self.unpacked: defaultdict[str, set[str]] = defaultdict(set)
 
     def _watched(self, machine: str, header: Header | None) -> set[str]:
-        """Return what the next `Header.watched` of `machine` has."""
+        """Return what the baseline of `machine` must cover: directories, and prefixes of items such as `user:`."""
         directories = self._settings.watched_directories
         watched = {*directories, *(f"key:{path}" for path in self.key_files.get(machine, ()))}
         if watches_system(directories):
@@ -87,7 +90,10 @@ class BaselineUpdate:
             self._headers |= dict.fromkeys(names) | headers_of(self._ledger, names)
 
     def first_scanners(self, routes: Routes) -> dict[str, Scanner]:
-        """Return the scans to make before calls on `routes` change their machines. An empty route is an unknown one."""
+        """Return the scans to make before calls on `routes` change their machines.
+
+        A machine without a baseline gets none. An empty route is an unknown one, and stands for that of the baseline.
+        """
         self.load(routes)
         scanners: dict[str, Scanner] = {}
         for machine, own_routes in routes.items():
@@ -118,7 +124,10 @@ class BaselineUpdate:
                 update(self._ledger, partial(self._open_run_transaction, group_scans, history))
 
     def _open_run_transaction(self, scans: Mapping[str, Scan], history: RunTimes) -> Transaction:
-        """Return the transaction that opens a run on the machines. The work of the last open run is accepted."""
+        """Return the transaction that stores an `OpenRun` in the baseline of each scanned machine.
+
+        If an interrupted run is still open there, what changed while it ran is first accepted into the baseline.
+        """
         view, transaction = self._view(scans, BASELINE_KINDS), Transaction()
         for machine, scan in scans.items():
             header, baseline = header_of(view, machine), baseline_of(view, machine)
@@ -185,12 +194,16 @@ class BaselineUpdate:
         return prefetched(self._ledger, Selection(documents={kind.key(name) for name in machines for kind in kinds}))
 
     def _is_unchanged(self, header: Header | None, machine: str, scan: Scan) -> bool:
+        """Whether the baseline of `machine` can stay: it is complete, and the last `scan` equals the first ones."""
         if machine in self.crontabs or not self._is_complete(machine, header, scan.route):
             return False
         return {each.reports for each in self.earlier.get(machine, ())} == {scan.reports}
 
     def _close_run_transaction(self, machines: Sequence[str], unchanged: Collection[str]) -> Transaction:
-        """Return the transaction that drops the open run of the `unchanged` machines, and ends that of the others."""
+        """Return the transaction that closes this run on `machines`, whose baselines stay as they are.
+
+        The open run is dropped on the `unchanged` machines. The others had no last scan, so it only gets its end time.
+        """
         view, transaction = self._view(machines, (MACHINE, BASELINE)), Transaction()
         for machine in machines:
             header = header_of(view, machine)
@@ -203,6 +216,7 @@ class BaselineUpdate:
     def _baseline_transaction(
         self, scans: Mapping[str, Scan], contents: Mapping[str, Contents], *, accepts_all: bool
     ) -> Transaction:
+        """Return the transaction that stores the new baselines. With `accepts_all`, they take over every difference."""
         view, transaction = self._view(contents, (*BASELINE_KINDS, OBSERVED)), Transaction()
         for machine, now in contents.items():
             scan = scans[machine]
@@ -210,7 +224,7 @@ class BaselineUpdate:
             baseline = baseline_of(view, machine)
             watched = sorted(self._watched(machine, old).difference(now.too_large))
             header = Header(watched, scan.route, now.is_root, scan.identity["binding"], scan.identity["id"])
-            if old is not None and old.is_root and not now.is_root:
+            if old is not None and old.is_root and not now.is_root:  # later checks must still scan as root
                 header = old._replace(watched=watched, open_run=None)
             if baseline is None:
                 baseline = now.manifest
@@ -231,12 +245,17 @@ class BaselineUpdate:
         generated = ObservedFiles(view, machine).created
 
         def settled_fields(path: str) -> set[str]:
-            """Return the fields that a task manages. The content is settled if the run has written all of it."""
+            """Return the fields of `path` whose new values are accepted even if they differed before the run.
+
+            Those are the fields that a task manages, and the content if the run has written all of it.
+            """
             if not path.startswith("/"):
                 return set()
             key = Key(machine, "path", path)
             fields = managed_fields(self._ledger.find([key]).get(key))
             found = {manifest.files[path].content for manifest in earlier if path in manifest.files}
+            # `rewritten` has the file's digest before the run, and whether nothing ("replaced") or only a part of that
+            # content is left. The second counts only for an observed file that a task has created.
             digest, how = now.rewritten.get(path, ("", ""))
             is_rewritten = digest in found and (how == "replaced" or (how == "overwritten" and path in generated))
             state = now.manifest.files.get(path)
@@ -244,7 +263,7 @@ class BaselineUpdate:
             return fields | {"content"} if is_rewritten or is_unpacked else fields
 
         baseline = baseline.after_run(earlier, now.manifest, settled_fields)
-        # The baseline omits a crontab that was not seen, until root scans the machine again.
+        # A login user can write a crontab, but cannot scan it. Mark it as unknown (`closed`) until root scans again.
         written = (path for user in self.crontabs.get(machine, ()) for path in crontab_paths(user))
         unseen = [path for path in written if baseline.covers(path) and not (now.manifest.covers(path) or now.is_root)]
         return baseline._replace(closed=(*baseline.closed, *unseen))

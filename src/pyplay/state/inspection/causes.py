@@ -52,7 +52,7 @@ def _package_name(finding: Finding) -> str:
 
 
 class PackageCauses:
-    """Moves findings under the package transactions in `evidence`.
+    """Moves findings under the runs of the package manager that `evidence` lists.
 
     An upgrade is routine. A package that was installed or removed by name is a finding, with all that came with it.
     """
@@ -83,7 +83,10 @@ class PackageCauses:
     def remaining(
         self, findings: Sequence[Finding], drifted: Iterable[Compared], entries: Iterable[LedgerEntry]
     ) -> list[Finding]:
-        """Return the `findings` that neither a package nor a task explains. Call it once."""
+        """Return the `findings` that neither a package nor a task explains. Call it only once.
+
+        The other findings become part of an upgrade, or side effects of a package or of a `drifted` resource.
+        """
         drifted_by_name = {subject_of(each.entry): each for each in drifted}
         packages = [each for each in findings if each.kind == "package"]
         dependencies: list[Finding] = []
@@ -91,6 +94,7 @@ class PackageCauses:
         for package in packages:
             change = package.changes[0]
             _, session = self._run_of(package)
+            # A new version is an upgrade, unless a task manages the package and it has drifted.
             if change.verb == "changed" and package.name not in drifted_by_name:
                 session.upgrade.packages.append(change)
                 session.is_upgrade = True
@@ -113,7 +117,7 @@ class PackageCauses:
         return self._last_runs.get(_package_name(package), (None, self._untimed))
 
     def _cause_of(self, run: PackageRun | None, session: _Session) -> Finding | Upgrade | None:
-        """Return the cause of what has changed during `run`."""
+        """Return the package or the upgrade that has caused what changed during `run`, or None if there is none."""
         named = [each for each in session.requested if run and _package_name(each) in run.names]
         if named:
             return named[0]
@@ -138,6 +142,7 @@ class PackageCauses:
             # A new package may create an account. But an upgrade must never hide one.
             if finding.kind in ("user", "group") and self._is_account_of(finding, self._cause_of(run, session)):
                 return self._attribute(finding, run, session)
+        # No logged run matches. But a file that equalled its package's before, and does now, must be from an upgrade.
         if is_packaged and change.old is not None and change.old.origin == "package":
             self._untimed.upgrade.side_effects.append(change)
             return True
@@ -145,8 +150,9 @@ class PackageCauses:
 
     def _is_packaged(self, change: Change) -> bool:
         """Whether the file is as its package installed it, or was removed with it, and lost no local settings."""
-        if change.old is not None and change.old.origin == "local":
+        if change.old is not None and change.old.origin == "local":  # it had been edited, and that edit is now gone
             return False
+        # `owned` has the paths that belong to an installed package, and `packaged` those that are as it installed them.
         if change.new is None:
             return change.state.origin == "package" and change.name not in self._evidence.owned
         return change.name in self._evidence.packaged and _has_only_new_content(change)
@@ -157,16 +163,18 @@ class PackageCauses:
             return False
         if controls_access(ResourceId("path", change.name)):  # a time is too little evidence for these
             return False
-        if change.new is None:  # it has only the time of its directory, which says little
+        # A deleted file has no change time of its own. It counts only if it was a link whose target is gone, too.
+        if change.new is None:
             return change.old_target in self._evidence.missing
         if change.new.type == stat.S_IFREG:  # a script may only have set the mode of a file that someone has edited
-            modified = change.new.version.partition(" ")[2]
+            modified = change.new.version.partition(" ")[2]  # `version` has the size and the modification time
             if not modified.isdecimal() or int(modified[:20]) / 1e9 < run.scripts_began:
                 return False
         return _has_only_new_content(change)
 
     @staticmethod
     def _is_account_of(account: Finding, owner: Finding | Upgrade | None) -> bool:
+        """Whether `account` is a system account that came or went together with the package `owner`."""
         is_system_account = any(change.state.origin == "system" for change in account.changes)
         return is_system_account and not isinstance(owner, Upgrade | None) and owner.verb == account.verb
 

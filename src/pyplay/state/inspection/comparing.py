@@ -1,6 +1,10 @@
 """Compare an entry with what has been read on its host. If the user accepts the drift, update the entry.
 
 An entry is compared with its reading. One without a reading is compared with what its tasks declare (see `replayer`).
+
+Some things cannot be read by name, such as the effect of `exclusive: true`. For those, the host has repeated the task's
+recorded call in check mode. The resource is called unmet if that call would change something. If it was already unmet
+when the apply ended (`Reading.is_unmet`), that is no sign of drift.
 """
 
 from __future__ import annotations
@@ -57,7 +61,8 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     key = entry.key
     reading = Reading.of(entry)
     not_probed = answer.unprobed.get(key)
-    if not_probed and reading.is_unmet:  # the apply could not read it either
+    # The apply may have failed to read it too. So this failure does not make the check incomplete (`missed`).
+    if not_probed and reading.is_unmet:
         not_probed = not_probed._replace(missed=False)
     if entry.version != answer.versions[key]:
         return Comparison(not_probed=not_probed or NotProbed("the ledger entry was updated during the check"))
@@ -89,11 +94,12 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
 
 
 def _is_not_in_effect(parameter: Attributes) -> bool:
+    """Whether the kernel's `live` value of a sysctl `parameter` differs from the value in its file."""
     return "live" in parameter and str(parameter["live"]).split() != str(parameter.get("value")).split()
 
 
 def _new_differences(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> list[Difference]:
-    """Return the differences in the files of `entry`, without those that are known not to be drift."""
+    """Return how the files of `entry` differ from what its tasks declare, except where `override` allows that."""
     override = Override(entry.override, ledger.codec)
     return [difference for difference in answer.differences.get(entry.key, ()) if not override.has(difference)]
 
@@ -112,10 +118,11 @@ def _reason_with_reading(ledger: Ledger, entry: LedgerEntry, reading: Reading, a
 def _reason_without_reading(ledger: Ledger, entry: LedgerEntry, answer: MachineState, *, has_names: bool) -> str:
     """Return what the repeated calls of `entry` would change, or "". `has_names` says that attributes have drifted."""
     new_differences = _new_differences(ledger, entry, answer)
-    # An older release did not record which differences were accepted. Without an `override`, all of them are.
+    # An older pyplay did not record which differences the user accepted. Without an `override`, all of them count as
+    # accepted. With one, only those that it lists do.
     is_accepted = entry.accepted and not (new_differences and entry.override)
-    # No attribute has drifted, and the calls would change nothing, or only what the user has accepted.
-    if not has_names and (entry.key not in answer.unmet or is_accepted):
+    would_change = entry.key in answer.unmet and not is_accepted
+    if not has_names and not would_change:
         return ""
     if files := _names_below(entry, (difference.file for difference in new_differences)):
         return f"the task would change {files}"
@@ -155,7 +162,11 @@ def _added_groups(entry: LedgerEntry, observed: Attributes | None) -> str:
 def with_drift_accepted(
     ledger: Ledger, entry: LedgerEntry, answer: MachineState, comparison: Comparison, transaction: Transaction
 ) -> LedgerEntry:
-    """Return `entry` updated to the state in `answer`. A new manifest is added to `transaction`."""
+    """Return `entry` updated to the state in `answer`. A new manifest is added to `transaction`.
+
+    The entry has two states, and both take the drifted values. Its attributes say how the last task left the resource,
+    and its reading how the whole apply left it. The next drift check compares with the reading.
+    """
     observed = comparison.observed
     names = comparison.names
     override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
@@ -168,6 +179,7 @@ def with_drift_accepted(
     if observed is not None and expected is not None and not {EXISTS, "type"}.intersection(names):
         state = {**expected, **{name: observed[name] for name in names}}
     reading = Reading.between(accepted.attributes, state)
+    # `is_altered` says that the apply itself changed files of the tree after their task, which is still so.
     reading = reading._replace(is_altered=old.is_altered, is_unmet=old.is_unmet or entry.key in answer.unmet)
     tree = answer.trees.get(entry.key)
     if tree is not None:
@@ -182,7 +194,10 @@ def with_drift_accepted(
 
 
 def _with_attributes(entry: LedgerEntry, observed: Attributes | None, names: Collection[str]) -> LedgerEntry:
-    """Return `entry` updated to the `observed` state. `names` lists the attributes that have drifted."""
+    """Return `entry` with the `observed` values of the drifted attributes `names`, marked as accepted.
+
+    If someone else has created the resource again, pyplay no longer owns it, and its undo data is dropped.
+    """
     if observed is not None and entry.attributes is not None and not {EXISTS, "type"}.intersection(names):
         observed = {**entry.attributes, **{name: observed[name] for name in names}}
     elif observed is not None and entry.ownership is Ownership.OWNED:  # the resource was recreated by someone else

@@ -70,6 +70,7 @@ class DriftCheck:
         self._hosts = set(hosts)
         self._is_given_up = is_given_up
         self._records = [record for record in read_records(ledger, stack) if record.host in self._hosts]
+        # The paths that commands name in `creates` or `removes`. It is drift if such a command would run again.
         self._command_paths = defaultdict[str, list["CommandPath"]](list)  # by machine
         for record in self._records:
             for command_path in record.command_paths:
@@ -80,6 +81,7 @@ class DriftCheck:
         for scope in ledger.scopes(stack):
             self._assign(scope)
         self._headers = headers_of(ledger, {*self._hosts, *self.scopes} if project.settings.watched_directories else ())
+        # A machine with a baseline is scanned even if it has no resources.
         applied = self._hosts if stack is None else {record.host for record in self._records}
         self.scopes = {machine: [] for machine in applied if self._headers.get(machine)} | self.scopes
         self._reports: dict[str, MachineReport] = {}
@@ -90,7 +92,8 @@ class DriftCheck:
         """Decide which machines read `scope`, if it belongs to the hosts."""
         if scope in self._hosts:
             self.scopes.setdefault(scope, []).append(scope)
-        # an endpoint, a delegate, or a host that has left the inventory
+        # The scope is an endpoint, a delegate, or a host that has left the inventory. The machines that made its calls
+        # read it.
         elif scope not in self._project.inventory.hosts or scope == CONTROLLER:
             recorded = self._ledger.entries_without_members(scope).values()
             entries = [entry for entry in recorded if any(claim.host in self._hosts for claim in entry.claims)]
@@ -131,11 +134,11 @@ class DriftCheck:
         return document_of(self._reports, accepted=False)
 
     def _scanners(self) -> dict[str, Scanner]:
-        """Return the scanners by machine. One without a route takes that of the machine's resources."""
+        """Return the scanners by machine. Without a baseline, a scanner later takes the route of the resources."""
         settings = self._project.settings
         headers = {name: header for name, header in self._headers.items() if header or name != CONTROLLER}
         routes: dict[str, JsonObject] = {name: header.route if header else {} for name, header in headers.items()}
-        # Another playbook may have taken the baseline as root.
+        # Another playbook may have taken the baseline as root. A stack without root scans as the login user.
         of_root = [name for name, route in routes.items() if self._stack is not None and route.get("ansible_become")]
         for machine, view in each_scope(self._ledger, of_root, Entries.WITHOUT_MEMBERS):
             claims = (claim for entry in view.entries_without_members(machine).values() for claim in entry.claims)
@@ -145,6 +148,7 @@ class DriftCheck:
         return {name: Scanner.of(settings, route, watched.get(name, ())) for name, route in routes.items()}
 
     def _check(self, scanners: Mapping[str, Scanner], *, diffs: bool, zygote: Zygote | None) -> None:
+        """Read all machines, and fill `_reports`. What the user accepts is written to the ledger."""
         ledger = self._ledger
         size = self._project.settings.max_diff_size if diffs else None
         readers = DriftReaders(ledger, self._stack, self._hosts)
@@ -158,7 +162,8 @@ class DriftCheck:
 
         def add_answer(machine: str, answer: MachineState | DirectCallFailure) -> None:
             unreported[machine] = answer
-            # After a write, a view would read all its scopes again.
+            # Answers are reported in groups, to save reads of the ledger. But accepting writes to it, and after each
+            # write the whole group would be read again.
             if self._acceptance.is_requested or len(unreported) >= GROUP_SIZE:
                 self._add_reports(unreported)
                 unreported.clear()
@@ -222,7 +227,11 @@ class DriftCheck:
     def _explain(
         self, view: Ledger, history: RunTimes, answer: MachineState, drifted: Sequence[Compared]
     ) -> tuple[list[Finding], list[Upgrade], FindingReport]:
-        """Put each change of a machine under its cause. Return what no resource or recorded run explains."""
+        """Attribute each change of a machine to its cause: a `drifted` resource, a package, or a run.
+
+        Returns the unmanaged changes, the package upgrades, and the object that describes both. The `drifted` resources
+        gain their side effects, and the regular run that caused them, if any.
+        """
         machine, evidence = answer.machine, answer.evidence
         recorded = view.entries_without_members(machine).values() if evidence.changes else ()
         entries = [entry for entry in recorded if entry.is_named and entry.key not in self._given_up]
@@ -259,14 +268,14 @@ class DriftCheck:
         files.add_old_secrets(self._ledger)
 
     def _compare_entries(self, view: Ledger, answer: MachineState) -> list[Compared]:
-        """Return how each entry differs from `answer`, if at all. Those that no task declares any more are omitted."""
+        """Return how each entry differs from `answer`, if at all. Obsolete ones go into `_given_up` instead."""
         scopes = [scope for scope in self.scopes[answer.machine] if scope != answer.machine or not answer.is_replaced]
         recorded = (entry for scope in scopes for entry in view.entries_without_members(scope).values())
         entries = (entry for entry in recorded if entry.key in answer.versions)
         compared: list[Compared] = []
         for entry in sorted(entries, key=lambda entry: entry.shown):
             comparison = compare(view, entry, answer)
-            # These changes matter only while a task declares the resource.
+            # A missing resource, or one that only its task would change, matters only while a task declares it.
             needs_task = comparison.is_gone or EXISTS in comparison.names or entry.key in answer.unmet
             if comparison.has_drifted and self._is_given_up(view, entry, needs_task):
                 self._given_up.add(entry.key)
@@ -291,7 +300,7 @@ class DriftCheck:
         view.write(transaction)
 
     def _forget_paths(self, drifted: Collection[CommandPath]) -> None:
-        """Stop checking paths that no longer make their commands unnecessary."""
+        """Stop checking the `creates` and `removes` paths in `drifted`, which the user has accepted."""
 
         def without_drifted(record: HostRecord) -> HostRecord:
             return record._replace(command_paths=tuple(path for path in record.command_paths if path not in drifted))
@@ -310,7 +319,10 @@ class DriftCheck:
             report.stacks.update(path.stack for path in self._command_paths[machine])
 
     def _add_unreadable(self, record: HostRecord) -> None:
-        """Report what `record` says about things that cannot be read: a stack that its host lacks, and copied trees."""
+        """Report what only `record` knows: that its host was rebuilt, or has trees that rsync copied.
+
+        If the user accepts all drift, this also clears the mark of the rebuilt host.
+        """
         if record.rebuilt_since or record.trees:
             self._reports.setdefault(record.host, MachineReport()).add_record(record)
         if record.rebuilt_since and self._acceptance.takes_all:

@@ -82,12 +82,13 @@ class MachineReport:
             self._runs[run.id] = {"id": run.id, "user": run.user, "playbooks": run.playbooks}
 
     def add_other_findings(self, answer: MachineState, settings: Settings, *, accepts_all: bool) -> None:
-        """Add all of `answer` but its entries and its changes."""
+        """Add the rest of `answer`: a replaced machine, the `creates` and `removes` paths, and what is watched."""
         if answer.is_replaced:
             self.status, self.reason = "replaced", _REPLACED
         for path, is_done in answer.commands.items():
             key = Key(path.machine, "path", path.path or "(secret)")
             resource = _describe(key, [path.task], [path.host], [path.stack])
+            # `is_done` is true if the command would still be skipped. If the path could not be read, it is the reason.
             if is_done is True:
                 self._unchanged += 1
             elif is_done is False:
@@ -99,12 +100,14 @@ class MachineReport:
             self._add_watched(answer, settings, () if accepts_all else answer.new_roots)
 
     def _add_watched(self, answer: MachineState, settings: Settings, new_roots: Sequence[str]) -> None:
+        """Add which directories are watched, and what is not. `new_roots` were scanned, but the baseline lacks them."""
         problems = list(answer.unwatched)
         warnings: list[str] = []
         watched: list[str] = []
         if any(root.startswith("/") for root in new_roots):
             problems.append(_NO_BASELINE)
-        elif new_roots:  # an earlier release took the baseline, so their files are compared instead
+        # Only items such as `user:` are new. An older pyplay took the baseline, so their files are compared instead.
+        elif new_roots:
             warnings.append(_NO_ITEMS)
         if contents := answer.contents:
             warnings += unwatchable_paths(settings, contents.manifest, contents.missing)
@@ -114,7 +117,7 @@ class MachineReport:
         self.add_unmanaged([], [])
 
     def add_unmanaged(self, changes: Sequence[_Resource], upgrades: Sequence[_Resource]) -> None:
-        """Add the unmanaged `changes`, and the `upgrades` of packages. A note that a change repeats is dropped."""
+        """Add the unmanaged `changes` and the `upgrades`. Drop a note on a user's groups that a change repeats."""
         packaged = [path for upgrade in upgrades for path in upgrade["files"]]
         self._watched |= {"unmanaged": changes, "upgrades": upgrades, "from_packages": packaged}
         regrouped = {change["path"] for change in changes if "groups" in change["attributes"]}

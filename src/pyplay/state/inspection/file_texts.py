@@ -42,7 +42,10 @@ class SentText(NamedTuple):
 def blobs_for(
     reports: Iterable[Report], sent: Mapping[str, SentText], saved: set[str], codec: RowCodec
 ) -> Iterator[tuple[str, bytes]]:
-    """Yield the name and blob of each `sent` text that a file of `reports` holds. `saved` collects their digests."""
+    """Yield the name and blob of each `sent` text that a file of `reports` holds.
+
+    Binary texts are skipped, and so are those whose digest is in `saved`. The yielded ones are added to that.
+    """
     room = MAX_BYTES
     for report in reports:
         digest = str((report.resource.after or {}).get("content"))

@@ -61,7 +61,10 @@ class FindingReport:
         return [self.shown(subject) for subject in dict.fromkeys(change.subject for change in changes)]
 
     def findings(self, findings: Iterable[Finding]) -> list[dict[str, Any]]:
-        """Describe `findings`, the most suspicious first. Links come last, since one command may add dozens."""
+        """Describe `findings`, the most suspicious first: accounts and packages, then files near managed ones.
+
+        Links come last, since one command may add dozens.
+        """
         pairs = [(finding, self._finding(finding)) for finding in findings]
 
         def rank(pair: tuple[Finding, dict[str, Any]]) -> tuple[object, ...]:
@@ -90,6 +93,7 @@ class FindingReport:
         }
 
     def _summary(self, finding: Finding, attributes: Sequence[str]) -> str:
+        """Return the text for `finding`, such as `user bob added`. For a key, `state.version` names its user."""
         kind, verb = finding.kind, finding.verb
         shown = self.shown(finding.name)
         if kind == "file":

@@ -1,6 +1,11 @@
 """Group the changes of a machine into findings: one for each file, account, key, package or hold.
 
 A change that a task declares is not a finding. A change that follows from a resource's drift is listed with that drift.
+
+A change is named like its entry in the baseline: a file by its path, and an item as `user:bob`, `user:bob:shell`,
+`member:bob:adm`, `key:FILE#FINGERPRINT`, `package:nginx` or `hold:nginx`. The `subject` of all items of a user is
+`user:bob`. `source_of` returns the file that holds an item. The `state.version` of a key is its user, and that of a
+link its target.
 """
 
 from __future__ import annotations
@@ -60,7 +65,7 @@ class Compared:
 
 
 class Attribute(NamedTuple):
-    """What an item says about a user: the attribute `name` of the resource, and for `groups`, the `group`."""
+    """The attribute `name` of a user resource to which an item corresponds. For `groups`, also the `group`."""
 
     name: str
     group: str = ""
@@ -73,7 +78,7 @@ class Attribute(NamedTuple):
         return cls("groups", detail) if kind == "member" else cls(detail or EXISTS)
 
     def is_managed(self, watched: Collection[str]) -> bool:
-        """Whether all of it is among the `watched` attributes. `expires` stands for several."""
+        """Whether it is among the `watched` attributes, which tasks manage. `expires` never is: it covers several."""
         return self.name != "expires" and (self.name in watched or MEMBERSHIP + self.group in watched)
 
     def has_drifted(self, names: Collection[str]) -> bool:
@@ -95,7 +100,7 @@ def subject_of(entry: LedgerEntry) -> str:
 
 
 def _names_of(change: Change) -> list[str]:
-    """Return the names that a resource may have for `change`. A key's default file is named after its user."""
+    """Return the names under which a resource may match `change`. The ledger may name a key's file as `~bob/…`."""
     if change.name.startswith("key:") and source_of(change.name).endswith("/.ssh/authorized_keys"):
         return [change.name, f"key:~{change.state.version}/.ssh/authorized_keys#{change.name.rpartition('#')[2]}"]
     return [change.subject]
@@ -125,12 +130,12 @@ def take_side_effects(changes: Iterable[Change], drifted: Sequence[Compared]) ->
 
 
 def _is_implied(change: Change) -> bool:
-    """Whether the change of a file or directory may be no more than that of something in it."""
+    """Whether `change` may only reflect a change inside the file or directory. A new mode or owner does not."""
     return change.verb != "changed" or list(change.fields) == ["content"]
 
 
 def _drift_behind(change: Change, drifted: dict[str, Compared]) -> Compared | None:
-    """Return the resource among the `drifted` ones, by name, whose drift includes `change`."""
+    """Return the resource whose drift includes `change`, or None. `drifted` has the resources by name."""
     names = _names_of(change)
     cause = next((drifted[name] for name in names if name in drifted), None)
     if change.name.startswith("package:"):
@@ -164,7 +169,10 @@ def _container_of(change: Change, drifted: dict[str, Compared]) -> Compared | No
 
 
 def _links_of(service: Compared, changes: Iterable[Change]) -> list[Change]:
-    """Return the links that enable or mask `service`. An alias has the same target as the other links."""
+    """Return the changes of the links that enable or mask `service`, if that has drifted.
+
+    An alias counts too. It is recognized by having the same target as the unit's own links.
+    """
     if {"enabled", "masked", EXISTS}.isdisjoint(service.comparison.names):
         return []
     unit = service.entry.key.identity
@@ -178,9 +186,13 @@ def _links_of(service: Compared, changes: Iterable[Change]) -> list[Change]:
 
 
 def without_declared(changes: Iterable[Change], entries: Iterable[LedgerEntry]) -> list[Change]:
-    """Return `changes` without what the tasks of `entries` manage. That is either drift, or as they declare it."""
+    """Return `changes` without what the tasks of `entries` manage.
+
+    Such a change is either reported as drift, or is just what the task declares.
+    """
     managed = {subject_of(entry): entry for entry in entries if any(not claim.implied for claim in entry.claims)}
     changes = list(changes)
+    # The accounts that were created or deleted just as their tasks declare, each with that verb.
     accounts = {
         change.name: change.verb
         for change in changes
@@ -192,12 +204,14 @@ def without_declared(changes: Iterable[Change], entries: Iterable[LedgerEntry]) 
         if change.name.startswith("/"):
             covered = managed_fields(entry)
             fields = [name for name in change.fields if name not in covered]
+            # If a managed file has another type now, its other fields do not matter.
             if fields and not ("type" in change.fields and "type" in covered):
                 remaining.append(change._replace(fields=fields))
         elif change.name.startswith("key:") and "content" in managed_fields(managed.get(source_of(change.name))):
             continue
         elif not _is_declared_item(change, entry, accounts):
             remaining.append(change)
+    # If a declared key explains why its file has changed, the file is no finding either.
     declared = {change.name for change in changes}.difference(change.name for change in remaining)
     key_files = {source_of(name) for name in declared if name.startswith("key:")}
     return [change for change in remaining if not (change.name in key_files and _is_implied(change))]
@@ -208,7 +222,7 @@ def _has_declared_existence(change: Change, entry: LedgerEntry | None) -> bool:
     if entry is None:
         return False
     attributes = entry.attributes
-    exists = attributes is not None and attributes.get("selection", "hold") == "hold"
+    exists = attributes is not None and attributes.get("selection", "hold") == "hold"  # only a hold has a `selection`
     return change.verb == ("created" if exists else "deleted")
 
 
@@ -223,7 +237,8 @@ def _is_declared_item(change: Change, entry: LedgerEntry | None, accounts: dict[
     if kind == "user" and Attribute.of(change).is_managed(watched):
         return True
     if change.verb == "created" and (change.name.startswith("member:") or change.state.origin == "access"):
-        return False  # a new account does not get that by default
+        return False  # a new account gets no extra group, usable password or root's ID by default
+    # The rest comes and goes with a declared account: its fields, and the group that is named after a user.
     return change.verb in (accounts.get(change.subject), accounts.get(f"user:{name}"))
 
 
@@ -233,12 +248,14 @@ def grouped(changes: Iterable[Change]) -> list[Finding]:
     for change in changes:
         by_subject[change.subject].append(change)
     findings = {name: Finding(name, own) for name, own in by_subject.items()}
-    # By path: a member of that directory, a key in that file, or an account that an unreadable file may have.
+    # By path, a finding that explains why that path has changed: a file in the directory, a key in the file, or an
+    # account in /etc/shadow.
     contents = {posixpath.dirname(name): each for name, each in findings.items() if each.kind == "file"}
     contents |= {source_of(name): each for name, each in findings.items() if each.kind == "key"}
     if account := next((each for each in findings.values() if each.kind == "user"), None):
         contents |= dict.fromkeys(("/etc/shadow", "/etc/gshadow"), account)
-    for name in sorted(findings):  # a directory is merged before its members, which pass it on
+    # A directory sorts before its files. So if its file is merged next, the directory's changes move along.
+    for name in sorted(findings):
         if main := _main_finding(findings[name], findings, contents):
             merged = findings.pop(name)
             main.side_effects += (*merged.changes, *merged.side_effects)
@@ -246,7 +263,10 @@ def grouped(changes: Iterable[Change]) -> list[Finding]:
 
 
 def _main_finding(finding: Finding, findings: dict[str, Finding], contents: dict[str, Finding]) -> Finding | None:
-    """Return the finding of which `finding` is an obvious consequence, if there is one."""
+    """Return the finding of which `finding` is an obvious consequence, if there is one.
+
+    For example, a deleted user takes its group and its keys along, and a removed package its hold.
+    """
     change = finding.changes[0]
     if finding.kind == "file":
         return contents.get(finding.name) if _is_implied(change) else None

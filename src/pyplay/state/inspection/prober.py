@@ -112,8 +112,9 @@ class Prober:
             if is_removed or finding.result.get(LACKS) == ["path", args.get("src")]:
                 return ONLY_A_PLAN  # an earlier task may provide what the call needs
             return NotProbed(f"{claim.module} failed in check mode; `pyplay plan` may show why")
+        # The module would change something that is not among its resources, as git does with `archive`.
         if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
-            return ONLY_A_PLAN  # such as the `archive` of git
+            return ONLY_A_PLAN
         return {resource.id: resource for resource in reversed(finding.resources)}
 
 
@@ -171,7 +172,10 @@ def is_read_in_full(module: str, args: ModuleOptions) -> bool:
 def calls_to_repeat(
     entry: LedgerEntry, calls: _RecordedCalls, deciding: Claim
 ) -> Iterator[tuple[Claim, ModuleOptions]]:
-    """Yield the `calls` that manage more than the attributes of `entry` show, such as `file` with `recurse`."""
+    """Yield the `calls` that manage more than the attributes of `entry` show, such as `file` with `recurse`.
+
+    Only those count that connect in the same way as `deciding`, the claim of the resource's last task.
+    """
     exists = entry.attributes is not None
     for claim, args in calls:
         has_same_route = (claim.machine, claim.route) == (deciding.machine, deciding.route)
@@ -206,7 +210,7 @@ def repair_in(
     """Describe what the repeated call of `claim` would change, or return "".
 
     A change to the attributes of `entry` counts only if `claim` `decides` them, since a later task may override it.
-    The resources in `recorded` are reported under their own entries.
+    The resources in `recorded` have entries of their own, and their changes are reported there.
     """
     resource = probe.get(entry.key.id)
     if resource is not None and needs_repair(resource):

@@ -36,7 +36,10 @@ def digests_of_directories(entries: Iterable[LedgerEntry]) -> set[str]:
 
 
 def apply_readers(ledger: Ledger, requests: Mapping[str, Sequence[Request]], *, probes: bool) -> dict[str, StateReader]:
-    """Return for each machine the reader of its `requests`, with the rows that it needs."""
+    """Return for each machine the reader of its `requests`, with the ledger rows that it needs.
+
+    With `probes`, the readers also repeat recorded calls in check mode.
+    """
     readers: dict[str, StateReader] = {}
     for machines in in_groups(requests):
         records = with_documents(ledger, MACHINE, machines)

@@ -54,14 +54,19 @@ class Replayer:
         self._answer = answer
 
     async def check(self, entry: LedgerEntry, deciding: Claim) -> None:
-        """Check `entry`, whose last task has the claim `deciding`."""
+        """Correct `answer` for `entry`, whose last task has the claim `deciding`.
+
+        Setting `answer.observed` to the entry's own attributes means "no drift". `answer.unmet` says what a task would
+        change, and `answer.unprobed` why the resource could not be compared.
+        """
         answer = self._answer
         key = entry.key
         # If one task removes lines that another adds again, their presence is not drift.
         if is_put_back(entry, answer.observed.get(key), self._entries, self._ledger.arguments):
             answer.observed[key] = None
             return
-        if answer.unprobed.get(key) == MODIFIED:  # git does not report the checkout, but it has named the files
+        # git refuses to report a checkout with local edits. That is drift, and not a failure to read it.
+        if answer.unprobed.get(key) == MODIFIED:
             del answer.unprobed[key]
             answer.observed[key] = entry.attributes
             answer.unmet[key] = MODIFIED.reason
@@ -109,7 +114,10 @@ class Replayer:
         return not isinstance(probe, NotProbed) and entry.key.id in probe and not probe[entry.key.id].changes
 
     async def _compare_override(self, entry: LedgerEntry, deciding: Claim) -> None:
-        """Add to `answer` how `entry` differs from its host. Differences that the apply left are not drift."""
+        """Compare how the resource differs from its tasks with `entry.override`, the differences that are not drift.
+
+        If they are the same, the resource counts as unchanged. Otherwise, with an `override`, it has drifted.
+        """
         key = entry.key
         prober = self._prober
         answer = self._answer
@@ -129,8 +137,8 @@ class Replayer:
         differences.update(_own_difference(key, name, found) for name in names)
         answer.differences[key] = differences
         override = Override(entry.override, self._ledger.codec)
+        # No difference is new, and none that must remain has vanished.
         is_as_left = all(map(override.has, differences)) and override.is_intact(differences)
-        # `override` has the differences that are not drift. Either the host has just those, or they have changed.
         if is_as_left and differences:
             answer.observed[key] = entry.attributes
             answer.unmet.pop(key, None)
@@ -197,7 +205,7 @@ def _own_difference(key: Key, name: str, found: Attributes | None) -> Difference
 def _without_unrequested(
     key: Key, observed: Attributes | None, calls: Sequence[Mapping[str, Any] | None]
 ) -> Mapping[str, Any] | None:
-    """Drop the attributes that none of `calls` sets. The claims of an older release may watch them nevertheless."""
+    """Drop the attributes that none of `calls` sets. Claims from an older pyplay may list them as managed."""
     readable = [args for args in calls if args is not None]
     if observed is None or key.kind not in ("user", "service") or len(readable) < len(calls):
         return observed

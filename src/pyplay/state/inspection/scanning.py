@@ -65,7 +65,10 @@ def login_route(route: JsonObject) -> JsonObject:
 
 
 async def call_internal(remote: Remote, name: str, args: dict[str, Any]) -> Mapping[str, Any]:
-    """Return the result of the internal module `name`, which has a `report`. Raises as `Remote.module` does."""
+    """Return the result of the internal module `name`, which has a `report`. Raises as `Remote.module` does.
+
+    The call is made as one of `ping`, whose code is replaced by that of the module.
+    """
 
     def build(_carrier: BuiltModule, access: HostAccess) -> tuple[BuiltModule, None]:
         return access.builder.build_file(_MODULES / f"{name}.py"), None
@@ -106,7 +109,7 @@ class Contents(NamedTuple):
     rewritten: Mapping[str, tuple[str, str]]
 
     def of_roots(self) -> Contents:
-        """Return a small copy, whose only files are the roots."""
+        """Return a small copy that keeps only the watched directories themselves, without the files in them."""
         roots, closed, files = self.manifest
         manifest = Manifest(roots, closed, {root: files[root] for root in roots if root in files})
         return self._replace(manifest=manifest, times={}, rewritten={})
@@ -171,7 +174,7 @@ class Scanned:
 
 @dataclass(frozen=True, slots=True)
 class Scanner:
-    """The direct call that scans a machine on `route`. Of the ledger's data, it sends only the names `key_files`."""
+    """The direct call that scans a machine on `route`. `key_files` are the only data of the ledger that it sends."""
 
     route: JsonObject
     directories: Sequence[str]

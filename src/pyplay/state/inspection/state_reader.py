@@ -70,7 +70,7 @@ _UNREAD_TREE = NotProbed("its files cannot be read")
 
 
 class Baseline(Enum):
-    """What the caller compares the state of the resources with."""
+    """What the caller compares the resources with. This is not the *baseline* of the watched directories."""
 
     APPLY = auto()  # the tasks of the running apply, which takes its first or last reading
     READINGS = auto()  # how the last apply has left them; a difference is drift
@@ -173,10 +173,11 @@ class _StateCollector:
                 answer.unprobed |= dict.fromkeys(requests, NotProbed(str(error)))
 
     async def _read_route(self, requests: Mapping[Key, Request]) -> None:
-        """Read `requests`, which have one route."""
+        """Read the resources of `requests`, which all connect in the same way and as the same user."""
         answer = self.answer
         route = next(iter(requests.values())).claim.route
         identity = await self._connect.identify_to_read(route)
+        # The name may now lead to another machine. Resources that were recorded on the old one are then not read.
         answer.is_replaced |= not is_proven(self._known, identity)
         for key, request in requests.items():
             if not may_use(self._known, identity, key, request.claim):
@@ -264,7 +265,7 @@ class _StateCollector:
         return bool(made_in) and await place_of(remote, claim.module, args) != made_in
 
     async def _repeat_calls(self, entry: LedgerEntry, claim: Claim, prober: Prober) -> None:
-        """Repeat the calls of `entry` that manage more than has been read."""
+        """Repeat in check mode the calls of `entry` that manage more than has been read, and correct `answer`."""
         replayer = Replayer(self._ledger, self._entries, prober, self.answer)
         is_for_drift = self._baseline is Baseline.READINGS
         if is_for_drift and not entry.reading:
@@ -301,7 +302,10 @@ class _StateCollector:
         return self._connect(route, check_mode=True) if is_proven(self._known, identity) else None
 
     async def is_done(self, command_path: CommandPath) -> bool | NotProbed:
-        """Whether `command_path` makes its command unnecessary. Only the module expands its wildcards and variables."""
+        """Whether the `creates` or `removes` path of a command would still skip it, or why that is unknown.
+
+        The `command` module is asked, in check mode, because only that expands the path's wildcards and variables.
+        """
         if not command_path.path:
             return NotProbed("its path is secret", missed=False)
         args = {"argv": ["true"], command_path.option: command_path.path}
@@ -339,7 +343,7 @@ class _StateCollector:
             answer.new_roots += (root for root in contents.manifest.roots if not (baseline and baseline.covers(root)))
             answer.evidence = await find_changes(remote, baseline, contents, scanner.ignored, self._drifted_files())
         except PyplayError as error:
-            # If the resources could be read, then only this route is refused.
+            # If no resource was read either, the host is unreachable. Otherwise only the scan's route is refused.
             if is_for_drift and isinstance(error, HostUnreachable) and not self._reader.requests:
                 raise
             answer.unwatched.append(f"the watched directories cannot be read: {error}")
@@ -368,6 +372,7 @@ class _StateCollector:
         if not edited:
             return
         recorded = self._ledger.entries(self._machine).values()  # a line of the file may belong to another stack
+        # `NO_DIFF` marks text whose task had `no_log` or `diff: false`. The whole file around it then gets no diff.
         private = {name.file for each in recorded if NO_DIFF in each.secret for name in (each.key.id, *each.needs)}
         room = MAX_BYTES  # what is left for all diffs of this machine
         for key in sorted(edited):

@@ -81,7 +81,11 @@ class CoreRun(NamedTuple):
 
 
 class Evidence(NamedTuple):
-    """The `changes` of a machine, and the report of `remote.module_utils.change_evidence` on them."""
+    """The `changes` of a machine, and what the host knows about their causes.
+
+    Of the changed paths, `owned` belong to a package, and `packaged` are as it has installed them. `missing` has the
+    targets of former links that no longer exist, and `times` the change times of the drifted files.
+    """
 
     changes: Sequence[Change] = ()
     owned: Collection[str] = ()

@@ -71,6 +71,8 @@ def watched_roots(settings: Settings, manifest: Manifest) -> list[str]:
     """Return the watched paths in `manifest` that exist, can be read, and are not ignored."""
     is_ignored = matcher(settings.drift_ignore)
     existing = (root for root in manifest.roots if root in manifest.files)
+    # `closed` has the directories that could not be listed. "\0" stands for any file name: only a pattern that ignores
+    # the whole directory matches it.
     return [root for root in existing if f"{root}/" not in manifest.closed and not is_ignored(f"{root}/\0")]
 
 
@@ -93,6 +95,7 @@ def unmatchable_patterns(settings: Settings, manifest: Manifest) -> Iterator[str
 
 
 def _why_unmatchable(pattern: str, roots: Sequence[str]) -> str:
+    """Return why `pattern` cannot match anything below the watched `roots`, or "" if it can."""
     if pattern.startswith(_ITEM_KINDS):
         return ""
     if _OTHER_SYNTAX.search(pattern):
