@@ -71,10 +71,10 @@ class Approvals:
     def may_be_caused_by_playbook(self, host: str, step: Step) -> bool:
         """Whether a difference at `step` may be caused by an earlier task of this apply, and so is no contradiction.
 
-        That needs an earlier task whose effects the plan could not predict, such as a command that counts as no
-        change, or work on another host. And what the step has found must have been unchanged when the apply began. For
-        the resources of a `guessed` step, the check before the first task has made sure of that. Otherwise `confirm`
-        must have been called.
+        That needs an earlier task whose effects the plan could not predict, such as a command that counts as no change,
+        or work on another host. Also, what the step has found must have been unchanged when the apply began. A
+        `guessed` step follows such a command, and the check before the first task covers its resources. For any other
+        step, and for one that has only a module's result (`rests_on_answer`), `confirm` must have been called.
         """
         return (step.guessed and not step.rests_on_answer) or self.is_confirmed(host, step)
 
@@ -84,7 +84,7 @@ class Approvals:
         return any(each.scope == step.scope and _may_change_facts(each) for each in earlier)
 
     def awaits(self, host: str, attempt: Attempt | None) -> bool:
-        """Whether the plan has an undecided step in the retried block of `attempt`, so that its reads may change."""
+        """Whether the retried block of `attempt` has an undecided step, so that what the block reads may change."""
         if attempt is None:
             return False
         steps = self.host(host).steps
@@ -132,7 +132,7 @@ def _find(index: Mapping[tuple[str, int], Sequence[Step]], address: str, item: i
 
 
 def _may_change_facts(step: Step) -> bool:
-    """Whether `step` may change something other than data files. The plan follows those into fact scripts."""
+    """Whether `step` may change facts. Writing only data files does not count: the plan predicts that effect."""
     names = [resource.id.file for resource in step.resources]
     is_only_data = bool(names) and all(name.startswith("/") and not _SETTINGS.search(name) for name in names)
     return step.may_write or (step.counts_as_work and not (step.verdict is Verdict.CHANGE and is_only_data))

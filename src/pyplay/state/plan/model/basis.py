@@ -89,7 +89,7 @@ def _keys(plan: Plan, scope: str, hosts: Collection[str]) -> list[Key]:
 def _entries_by_scope(
     ledger: Ledger, keys: Mapping[str, Sequence[Key]]
 ) -> Iterator[tuple[str, dict[Key, LedgerEntry]]]:
-    """Yield each scope of `keys` with its entries. Of the members of archives, only those among its `keys` are read."""
+    """Yield each scope of `keys` with its entries. Files from archives are read only if they are among `keys`."""
     for scopes in in_groups(keys):
         paths = {scope: [key for key in keys[scope] if key.kind == "path"] for scope in scopes}
         view = prefetched(ledger, Selection(scopes, Entries.WITHOUT_MEMBERS, [*chain.from_iterable(paths.values())]))
@@ -139,13 +139,14 @@ def _add_causes(causes: Causes, uses: list[_Use], entries: Mapping[Key, LedgerEn
         if entry is not None and is_put_back(entry, resource.before, entries, ledger.arguments):
             continue  # the task removes lines that other tasks add, so their return is no drift
         cause = cause_of(entry, resource, same_arguments=digests[id(call)] in recorded_digests)
-        if may_keep_content(resource):  # its arguments differ by a placeholder for unknown text, not by an edit
+        # The file's new text is unknown. A placeholder in its arguments is no sign that the playbook has changed.
+        if may_keep_content(resource):
             cause = "drift" if cause in ("drift", "both") else ""
         causes[host, position][id(resource)] = cause
 
 
 def _with_arguments(entry: LedgerEntry | None) -> tuple[LedgerEntry | None, set[str]]:
-    """Return `entry`, and the digests of the arguments of all its claims. Very many claims are condensed to two."""
+    """Return `entry`, and the digests of its claims' arguments. For speed, very many claims are condensed to two."""
     if entry is None:
         return None, set()
     condensed = ClaimIndex(entry.claims).condense(entry) if len(entry.claims) > MANY_CLAIMS else entry

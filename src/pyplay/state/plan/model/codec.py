@@ -151,7 +151,7 @@ class _Encoder:
             if item is not default:
                 data[stored] = item if item.__class__ in JSON_SCALARS else self.data(item)
         is_mutable = kind.__hash__ is None
-        if is_mutable or isinstance(value, tuple):
+        if is_mutable or isinstance(value, tuple):  # only frozen dataclasses and enums get a row of their own
             return data
         return self._share(value, data)
 

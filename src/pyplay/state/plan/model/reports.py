@@ -49,6 +49,7 @@ def reports_of(
     `sources` identifies the inventory. Without `with_blobs`, the reports have only the digest of the arguments, and not
     their stored form.
     """
+    # The resources that the step replaces, or applies again because they cannot be removed.
     replaced = step.replacement.resources | step.replacement.reapplied if step.replacement else ()
     for call in step.calls:
         managed = [resource for resource in call.resources if resource.change is not Change.READ]
@@ -106,7 +107,11 @@ def action_digest(step: Step, codec: RowCodec) -> str:
 
 
 def action_report(stack: str, host: str, step: Step, codec: RowCodec) -> Report:
-    """Return the report of a step that cannot be undone."""
+    """Return the report of a step that cannot be undone, such as a command.
+
+    It has a made-up resource of the kind `ACTION`. Its attributes say whether the step reported a change, and whether
+    it restarts a service. `needs` has the paths that the arguments name, and `writes` that of `creates`.
+    """
     args = {} if step.private else step.arguments or {}
     resource = Resource(
         id=ResourceId(ACTION, short_name(step.action)),
@@ -141,6 +146,7 @@ def _not_ignored(attributes: tuple[str, ...], step: Step) -> tuple[str, ...]:
 
 
 def _is_name_secret(resource: Resource, step: Step) -> bool:
+    """Whether the resource's name is hidden: all of it (`IDENTITY`), or the part that selects a secret line."""
     if IDENTITY in resource.secret:
         return True
     return SELECTOR in resource.secret and (step.private or SECRET_TEXT in resource.secret)
@@ -169,6 +175,7 @@ def _claim(stack: str, host: str, step: Step, call: Call, fields: Mapping[str, A
         address=step.address,
         item=step.key,
         name=step.name,
+        # If only the resource makes the claim secret, the task's name is still safe to show.
         title=step.title or (step.name if fields["secret"] and not step.secret else ""),
         notify=step.notify,
         action=step.action,

@@ -1,6 +1,7 @@
 """The data of a snapshot: the result of each read that a plan made on the controller.
 
-Each record holds one result, such as a file's content under the key `content /srv/site.yml`.
+Each record holds one result, such as a file's content under the key `content /srv/site.yml`. The first word of a key is
+the record's kind, and the rest is its subject.
 
 This is the data that a plan file stores. The package `plan.snapshot` records and replays it.
 """
@@ -25,7 +26,11 @@ OF_PATHS = (STAT, LISTING, CONTENT, IS_LINK, "readlink", "realpath", "ismount")
 VARIABLE = "variable"
 """The kind of record for the environment."""
 CLOCK = "clock"
-"""The kind of record for the time. Its subject may be the key of another record, which then holds only the time."""
+"""The kind of record for the time.
+
+Its subject may be the key of another record. For example, `clock lookup 3f9a 1` says that the record `lookup 3f9a 1`
+holds nothing but the time, as from `lookup('pipe', 'date')`.
+"""
 SUPPLIED = "supplied"
 """The kind of record that names a directory or file of a revision. It holds the time of the plan, in nanoseconds."""
 OUTPUT = "output"
@@ -67,8 +72,9 @@ class LargeFile(NamedTuple):
 class SourceFile(NamedTuple):
     """A file of the project that a run may read, or a directory with its `names`.
 
-    `digest` is the file's SHA-256, or "" if it has none. Its `content` is None if the plan has read the file, or does
-    not keep it. A revision keeps that content only if it `is_small`.
+    `digest` is the file's SHA-256, or "" if it has none, as for a password file. `content` is None if the plan has read
+    the file, since `Snapshot.records` then has the content, or if only the digest is stored. A revision stores
+    `content` only if the file `is_small`.
     """
 
     status: FileStatus
@@ -90,7 +96,7 @@ class Snapshot:
         projects: The directories of the playbooks.
         roles: The directories of their roles.
         secrets: The strings in the records that must be masked in output.
-        seed: See `InputView.seed`.
+        seed: A random secret, from which the plan's workers and its apply derive the same new passwords.
     """
 
     directory: str
@@ -103,7 +109,7 @@ class Snapshot:
     seed: str = ""
 
     def all_records(self) -> dict[str, Any]:
-        """Return `records`, and the same kinds for `sources`. A `SourceFile` stands for content that is not kept."""
+        """Return `records`, plus records made from `sources`. A `SourceFile` stands for content that is not stored."""
         records: dict[str, Any] = {}
         for path, source in self.sources.items():
             records[f"{STAT} {path}"] = source.status

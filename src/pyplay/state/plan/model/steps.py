@@ -291,6 +291,7 @@ class Step:
         replacement = self.replacement
         if replacement is None:
             return resource.change
+        # `reapplied` resources should be replaced, but cannot be removed. So their task is only applied again.
         if replacement.sure and resource.id in replacement.reapplied:
             return Change.UPDATE
         if resource.id in replacement.resources and (replacement.surely_removes or replacement.removes_first):
@@ -338,7 +339,7 @@ class Step:
         if self.standing or self.is_only_counted or self.verdict in (Verdict.READ, Verdict.CONTINGENT):
             return False
         if self.verdict is Verdict.NONE:
-            return not self.settled or self.replacement is not None
+            return not self.settled or self.replacement is not None  # it may get work in the apply
         return self.verdict is Verdict.ACTION or self.may_write or not self.harmless
 
     @property
@@ -353,7 +354,10 @@ class Step:
 
 
 def only_refreshes(resources: Iterable[Resource]) -> bool:
-    """Whether the work of a step with these `resources` is to renew a cache, such as apt's package lists."""
+    """Whether the work of a step with these `resources` is to renew a cache, such as apt's package lists.
+
+    A host reports such a cache as a resource that is only read, but that has paths in `writes`.
+    """
     written = [each for each in resources if each.changes or (each.change is Change.READ and each.writes)]
     return bool(written) and not any(each.changes for each in written)
 

@@ -54,7 +54,10 @@ _LONG_WORD = re.compile(r"[A-Za-z0-9]{20,}")
 
 
 class ShownArguments:
-    """The arguments of `step`, which has no `no_log`. `hide` masks the secrets in a value."""
+    """The arguments of `step`, which has no `no_log`. `hide` masks the secrets in a value.
+
+    If the step writes a file that `is_private_file`, the options that hold its text show only their public lines.
+    """
 
     def __init__(self, step: Step, hide: Hide, *, is_private_file: bool = False) -> None:
         self._step = step
@@ -144,7 +147,8 @@ class ShownArguments:
         """
         if not resources:
             return set()
-        # With `recurse`, a mode that is right for the directory may still be new for its files.
+        # With `recurse`, a mode that is right for the directory may still be new for its files. `is_observed` says
+        # whether the resources' attributes show all that the arguments do.
         affects_more_files = self._traits.observed and not self._traits.is_observed(self._arguments)
         shown_attributes = set[str]()
         shown_values = {"present"}
@@ -172,6 +176,7 @@ class ShownArguments:
         return {name for name in shown if self._step.outlook.assumed or is_known(self._arguments[name])}
 
     def _may_be_text(self, name: str) -> bool:
+        """Whether the argument `name` may be text of a file: it is no flag, and no option such as `mode`."""
         return self._option(name).get("type") != "bool" and self._table.names.get(name) not in _FILE_OPTIONS
 
     def _is_default(self, name: str) -> bool:
@@ -235,7 +240,7 @@ def _is_like_secret(text: str) -> bool:
 
 
 def _is_named_like_secret(name: str, siblings: Mapping[str, Any]) -> bool:
-    """Whether an option that does not say so is likely to be a secret."""
+    """Whether the option `name`, which does not declare `no_log`, is likely to hold a secret."""
     if name == "value":  # as beside `option: password`
         return any(isinstance(each, str) and names_secret(each) for each in siblings.values())
     return "header" in name or (may_be_secret(name) and not _ABOUT_SECRET.search(name))

@@ -75,6 +75,7 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
             differences = ["not in the plan"]
         elif key not in actual:
             differences = ["in the plan, but the task no longer declares this resource"]
+        # `discards` is a digest of the local edits in a checkout that the call would overwrite.
         elif settled and planned[key].discards not in ("", actual[key].discards):
             differences = ["its local modifications have changed since the plan"]
         else:
@@ -140,6 +141,7 @@ def other_change_line(planned: Resource, actual: Resource) -> str:
 
 
 def _compared_part(call: Call, resource: Resource) -> Resource:
+    """Return `resource` without the attributes that an apply does not compare for `call`."""
     ignored = ignored_attributes(call, resource)
     return replace(resource, before=without(resource.before, ignored), after=without(resource.after, ignored))
 

@@ -239,7 +239,11 @@ def _step(
 
 
 def _may_be_unchanged(step: Step, resource: Resource) -> bool:
-    """Whether `resource` is a file whose new content is unknown, and may equal what it has now."""
+    """Whether `resource` is a file whose new content is unknown, and may equal what it has now.
+
+    Such a file is shown as unchanged, unless its preview with the present values changes it, or its step uses a value
+    that an earlier step is expected to change (`is_outdated`).
+    """
     if not may_keep_content(resource) or step.is_uncertain or step.replacement or resource.id in step.recreated:
         return False
     is_updated_now = step.outlook.is_outdated or any(
@@ -255,7 +259,10 @@ def _may_be_empty(diff: Mapping[str, Any]) -> bool:
 
 
 def _has_hidden_digest(step: Step, hide: Hide) -> bool:
-    """Whether a resource of `step` is named by the digest of a text that may not be shown."""
+    """Whether a resource of `step`, such as a line, is named by the digest of a text that may not be shown.
+
+    The name must then omit that digest, because a short secret could be guessed from it.
+    """
     calls = (*step.calls, *step.undecided.probes)
     resources = (*step.outlook.preview, *(resource for call in calls for resource in call.resources))
     if all(resource.id.without_digest == resource.id.identity for resource in resources):
@@ -296,7 +303,10 @@ def _diff_texts(
     files: SecretFiles,
     private: Collection[int],
 ) -> dict[int, str]:
-    """Return the diffs by the identity of their step. Those of which nothing will be shown are not masked."""
+    """Return the diffs by the identity of their step.
+
+    A diff of a `private` step is not masked unless it has public lines. The caller must then only count its lines.
+    """
     steps = {id(step): step for host in plan.hosts.values() for step in host.steps if step.diffs and not step.private}
     texts: dict[int, str] = {}
     for key, step in steps.items():
@@ -323,6 +333,7 @@ def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:
     """Return the diffs of `step`, without those that repeat the attributes of its resources."""
     if not step.outlook.preview and all(resource.change is Change.READ for resource in step.resources):
         return list(step.diffs)
+    # A diff of two mappings only compares attributes. A `prepared` one is a module's own summary, such as apt's.
     return [diff for diff in step.diffs if not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)]
 
 

@@ -88,6 +88,8 @@ def _advice(document: JsonObject) -> Iterator[str]:
 
 
 def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: bool) -> Iterator[Line]:
+    """Yield the lines for one host. Without `lists_all`, long lists are cut short."""
+
     def listed(changes: Sequence[JsonObject]) -> list[JsonObject]:
         """Without -v, the changes of a regular run are only summarized, by `_run_line`."""
         return [change for change in changes if lists_all or not change.get("run")]
@@ -110,6 +112,7 @@ def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: b
             yield detail(f"{attribute['name']}: {change}")
         yield from diff_lines(resource.get("diff", ""))
     for resource in result["not_probed"]:
+        # `missed`: the resource can normally be read, so the check is incomplete.
         if resource["missed"] or lists_all:
             yield title("?", f"{_resource_name(host, resource)}: not checked ({resource['reason']})", "warn")
     notes = [

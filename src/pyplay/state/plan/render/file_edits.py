@@ -129,6 +129,7 @@ class _EditedFile:
         self._old |= patch.old
         self._deleted |= patch.deleted
         arguments = step.get("arguments", {})
+        # A later edit lands above an earlier one if both insert at the top of the file, or after the same line.
         goes_first = arguments.get("insertbefore") == "BOF" or arguments.get("insertafter", "EOF") != "EOF"
         for number, lines in patch.added.items():
             self._add(self._added[number], lines, goes_first=goes_first and number + 1 in patch.old)

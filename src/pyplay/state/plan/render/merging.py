@@ -90,7 +90,10 @@ def _sign_of(text: str) -> str:
 
 
 def merged(texts: Sequence[HostLines], *, abridges_names: bool) -> Iterator[MergedParagraph]:
-    """Yield the paragraphs of all `texts` in order. With `abridges_names`, `HOST` may replace a host's own name."""
+    """Yield the paragraphs of all `texts` in order, each merged across its hosts.
+
+    With `abridges_names`, the placeholder `HOST` may replace a host's own name, so that more hosts share a line.
+    """
     paragraphs = [_paragraphs(text.lines) for text in texts]
     titles: list[HostLines] = []
     for text, own_paragraphs in zip(texts, paragraphs, strict=True):
@@ -201,7 +204,8 @@ def _generalized(line: Line, hosts: Sequence[str]) -> Line:
     """Return `line` with placeholders for the names of its host, if it has only one."""
     host = hosts[0]
     short = host.partition(".")[0]
-    if len(hosts) > 1 or (line.exact and not line.may_be_grouped) or short not in line.text + line.task:
+    must_stay = line.exact and not line.may_be_grouped  # such as a command that the user is meant to copy
+    if len(hosts) > 1 or must_stay or short not in line.text + line.task:
         return line
     for name, placeholder in ((host, HOST), (short, SHORT_HOST)):
         if name and not name.isdigit():  # the start of an IP address is no name

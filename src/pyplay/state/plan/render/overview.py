@@ -105,6 +105,7 @@ def overview_lines(document: PlanDocument, output: Output) -> list[str]:
 
 
 def _change_lines(document: PlanDocument, names: HostNames) -> Iterator[str]:
+    """Yield a line for each way in which the rollouts and actions differ from the last apply."""
     for play in document.get("rollouts", ()):
         if (previous := play.get("previous")) is None:
             continue
@@ -141,6 +142,7 @@ def _limit_text(keywords: RolloutKeywords) -> str:
 
 
 def _batches_text(batches: list[list[str]], names: HostNames, *, is_brief: bool) -> str:
+    """Return a text such as `3 batches: web1; web2; web3`. If `is_brief`, the later batches are summarized."""
     shown = list(map(names.of, batches[:_MAX_BATCHES] if is_brief else batches))
     if others := [host for batch in batches[len(shown) :] for host in batch]:
         size = max(map(len, batches[len(shown) :]))

@@ -161,7 +161,7 @@ class Paragraphs:
             yield self.title("none", _rechecked_text("the effect of other tasks", rechecked))
 
     def _unless_repeated(self, paragraph: list[Line]) -> list[Line]:
-        """Return `paragraph`, without its details if the last one with the same title had the same.
+        """Return `paragraph`. If it repeats the last one with the same title, replace its details by "as above".
 
         That happens in a role that runs twice.
         """
@@ -181,7 +181,10 @@ class Paragraphs:
         return self.title("undecided", text)
 
     def _consequence_lines(self, step: StepDocument, unsettled_reasons: set[str]) -> Iterator[Line]:
-        """Yield what `step` means for later ones. `unsettled_reasons` say why listed steps are not settled."""
+        """Yield remarks on how `step` affects later ones, and note in `_given_reasons` that this has been said.
+
+        `unsettled_reasons` are the reasons why the listed steps are not settled.
+        """
         # The `reason` that a later step has if this one unsettles it. Joined edits have several `tasks`.
         own_reasons = {reason.format(task) for task in step.get("tasks", [step["task"]]) for reason in _EFFECT_REASONS}
         if (own_reasons & unsettled_reasons) - self._given_reasons:
@@ -191,6 +194,7 @@ class Paragraphs:
         self._given_reasons |= own_reasons
 
     def _standing_title(self, steps: Sequence[StepDocument]) -> Line:
+        """Return the one line that counts the standing `steps`, such as `2 actions repeated from the last apply`."""
         actions = sum(step["verdict"] == "action" or is_expected_handler(step) or is_reversed(step) for step in steps)
         counts = {"action": actions, "other task" if actions else "task": len(steps) - actions}
         what = " and ".join(f"{count:,} {noun}{'s' * (count > 1)}" for noun, count in counts.items() if count)
@@ -199,6 +203,7 @@ class Paragraphs:
     # -- the paragraph of one step -----------------------------------------------------------------------------------
 
     def _step_lines(self, step: StepDocument) -> Iterator[Line]:
+        """Yield the paragraph of `step`: its titles, arguments, diff, replacement and remarks."""
         verdict = step["verdict"]
         task_label = _task_label(step)
         subject = f"{short_name(step['module'])} {step['subject']}".strip()
@@ -238,6 +243,7 @@ class Paragraphs:
         yield from map(remark, self._remarks(step))
 
     def _shown_resources(self, step: StepDocument) -> list[ResourceDocument]:
+        """Return the resources of `step` that get a title. Without -v, unchanged ones are omitted if others change."""
         if step["verdict"] not in ("none", "change"):
             return []
         resources = previewed_resources(step)
@@ -249,7 +255,7 @@ class Paragraphs:
     def _resources_lines(
         self, resources: list[ResourceDocument], step: StepDocument, task_label: str
     ) -> Iterator[Line]:
-        """Yield a title for each of `resources`, with the step's arguments after the last one that it names."""
+        """Yield a title for each of `resources`. The step's arguments follow the last one that its task names."""
         own, dependencies = self._without_dependencies(resources)
         named = [resource for resource in own if not resource["implied"]] or own
         unsettled_kind = _kind_if_unchanged_now(step)
@@ -369,7 +375,7 @@ def _is_listed(step: StepDocument) -> bool:
     if step.get("quiet") or (traits.name == "meta" and step["verdict"] not in ("failure", "tolerated")):
         return False
     if step["verdict"] in ("none", "read"):
-        return not step["settled"]
+        return not step["settled"]  # an earlier task may give it work
     if step["verdict"] == "action":
         return traits.name != "tempfile"
     # A task such as `assert` changes nothing, but is listed because it may stop the host.
@@ -377,7 +383,10 @@ def _is_listed(step: StepDocument) -> bool:
 
 
 def _kind_if_unchanged_now(step: StepDocument) -> str:
-    """Return the kind of title for what the unsettled `step` does not change now. It agrees with the totals."""
+    """Return the kind of title for a resource that the unsettled `step` leaves unchanged now: `?` or `=`.
+
+    It is `?` if the totals count the step as known after apply, so that the two agree.
+    """
     return "undecided" if step_totals(step)["undecided"] else "none"
 
 

@@ -76,6 +76,7 @@ class PlanText:
         all_steps = [step for group in document["groups"] if group["status"] == "planned" for step in group["steps"]]
         # For the standing steps, the plan of the last apply has already given the advice and warnings below.
         steps = [step for step in all_steps if self._output.verbosity or not step.get("standing")]
+        # If a new undecided step is listed, a standing task may be what would decide it. So the advice then covers all.
         lists_undecided = any(step["verdict"] == "undecided" and step.get("new") for step in steps)
         for line in _advice_lines(all_steps if lists_undecided else steps):
             self._output.line(line)

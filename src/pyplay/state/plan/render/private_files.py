@@ -38,7 +38,10 @@ def private_steps(plan: Plan) -> set[int]:
 
 
 def _restricted_paths(steps: Iterable[Step]) -> tuple[set[_Path], set[_Path]]:
-    """Return the paths that `steps` may make unreadable, and those that a package or a command has yet to create."""
+    """Return the paths that `steps` may make unreadable to others, and the paths with an unknown mode.
+
+    The second set has the paths that a step needs and no step creates. A package or a command may create them.
+    """
     restricted: set[_Path] = set()
     missing: set[_Path] = set()
     created: set[_Path] = set()
@@ -53,6 +56,7 @@ def _restricted_paths(steps: Iterable[Step]) -> tuple[set[_Path], set[_Path]]:
 
 
 def _may_restrict(step: Step, path: Resource) -> bool:
+    """Whether `step` may leave `path` unreadable to other users."""
     args = step.arguments or step.shown.arguments or {}
     if args.get("recurse") and not keeps_readable(args.get("mode")):  # it also reaches the files that are yet to come
         return True
@@ -63,9 +67,10 @@ def _may_restrict(step: Step, path: Resource) -> bool:
 
 
 def _writes_private_file(step: Step, restricted: Collection[_Path], uncreated: Collection[_Path]) -> bool:
+    """Whether `step` writes a file that may be private. The last two arguments come from `_restricted_paths`."""
     args = step.arguments or step.shown.arguments or {}
     if not step.shown.readable_files:  # the host has not been asked, or the task has no file
-        traits = traits_of(step.action.removeprefix(HANDED_OVER_PREFIX))
+        traits = traits_of(step.action.removeprefix(HANDED_OVER_PREFIX))  # the prefix marks a task for ansible-core
         if traits.name:
             return traits.whole_file or traits.edits_file or traits.name == "cron"
         return ("dest" in args or "path" in args) and not step.on_device

@@ -25,10 +25,10 @@ if TYPE_CHECKING:
 def counted_at_causes(
     steps: Sequence[StepDocument], is_listed: Callable[[StepDocument], bool]
 ) -> tuple[list[StepDocument], int]:
-    """Return the listed steps, and the number of omitted resources that none of them causes.
+    """Return the steps that get a paragraph, and the number of omitted resources that no such step causes.
 
-    Each listed step gets the key `rechecked`: the number of omitted resources that are uncertain because of it. The
-    others are uncertain because of the task of another host, for example.
+    Each returned step gets the key `rechecked`: the number of omitted resources that are uncertain because of it. The
+    remaining ones are uncertain because of a task of another host, for example.
     """
     listed: list[StepDocument] = []
     causes: dict[str, int | None] = {}  # by task, the position in `listed` at which its effects are counted
@@ -53,7 +53,7 @@ def is_expected_handler(step: StepDocument) -> bool:
 
 
 def is_reversed(step: StepDocument) -> bool:
-    """Whether `step` is a change that the last apply has reversed, such as a drain. It counts as an action."""
+    """Whether a later task of the last apply undid `step`, as with a drain. The step then counts as an action."""
     return bool(step.get("standing")) and step["verdict"] in ("none", "change")
 
 
@@ -89,13 +89,13 @@ def _resource_totals(step: StepDocument) -> Counter[str]:
 
 
 def previewed_resources(step: StepDocument) -> list[ResourceDocument]:
-    """Return the resources of `step` as its preview has them. That may have content which is otherwise unknown."""
+    """Return the resources of `step`, each replaced by its preview if it has one, which may know the content."""
     previews = {(resource["kind"], resource["id"]): resource for resource in step.get("preview", ())}
     return [{**previews.get((each["kind"], each["id"]), each), "cause": each["cause"]} for each in step["resources"]]
 
 
 def _shown_totals_of(step: StepDocument) -> Counter[str]:
-    """Like `_unsettled_totals`, but under the names by which the text lists `step`."""
+    """Count `step` as its text shows it: a `quiet` step as `rechecked`, and a possible change as `undecided`."""
     if is_reversed(step):
         return Counter(actions=1)
     totals = _unsettled_totals(step, as_signs=True)

@@ -136,7 +136,7 @@ def _add_commands(item: RemovalDocument, orphans: Orphans, removal: Removal, sco
 def _is_shown(removal: Removal) -> bool:
     """Whether users see the removal.
 
-    It is hidden if it only changes which task the ledger credits with the resource.
+    It is hidden if it only drops claims, or only moves an implied resource to another task's claim.
     """
     return removal.disposition in _SHOWN and not (removal.new_claim is not None and removal.claim.along)
 
@@ -145,7 +145,7 @@ def removal_document(removal: Removal, hide: Hide) -> RemovalDocument:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
     entry = removal.entry
     claim = removal.claim
-    is_absent = removal.returns and entry.attributes is None
+    is_absent = removal.returns and entry.attributes is None  # an undo brings back a resource that was removed
     is_restored = removal.disposition is Disposition.RESTORE and not is_absent
     document: RemovalDocument = {
         "kind": entry.key.kind,

@@ -227,6 +227,7 @@ def removal_lines(
         removals = [each for each in removals if not _is_gone_path(each)]
     for removal in removals:
         yield from _action_lines(removal, "before_destroy")
+        # A task may create many paths as a side effect. Only the first are listed, and any with a reason or a loss.
         is_plain = _style_of(removal) in ("remove", "return") and not (removal["reason"] or "loss" in removal)
         if removal["implied"] and removal["kind"] == "path" and is_plain and not output.verbosity:
             implied_counts[removal["task"]] += 1

@@ -92,7 +92,11 @@ class Sections:
         return [one_line(f"Hosts that differ from the majority: {join_names(hosts)}.")]
 
     def _with_new_text_counted(self, rows: Sequence[Row], total: int) -> list[Row]:
-        """Return the `rows` of a paragraph for `total` hosts. The size of a new file that all get replaces its text."""
+        """Return the `rows` of a paragraph for `total` hosts, with the text of new files replaced by a count.
+
+        For example, the title becomes `+ path /etc/app.conf, 120 lines`. A text stays if it is short, or differs
+        between the hosts. This sets `counts_new_text` if it omits any.
+        """
         kept: list[Row] = []
         for is_new_file, adjacent in groupby(rows, lambda row: _is_all(row, Kind.NEW_TEXT)):
             text = list(adjacent)
@@ -108,6 +112,7 @@ class Sections:
         return kept
 
     def _paragraph_lines(self, all_rows: Sequence[Row], total: int) -> Iterator[str]:
+        """Yield the lines of a paragraph. After its first rows, a long new file shows only where hosts differ."""
         for is_new_file, adjacent in groupby(all_rows, lambda row: _is_all(row, Kind.NEW_TEXT)):
             rows = list(adjacent)
             is_collapsed = is_new_file and len(rows) > _MAX_NEW_LINES and not self._output.verbosity
@@ -131,6 +136,7 @@ class Sections:
                 yield from self._differing_lines(row, total)
 
     def _differing_lines(self, row: Row, total: int) -> Iterator[str]:
+        """Yield each line of `row` with its hosts. Of many similar lines, only a few examples are shown."""
         outliers = _outliers_in_row(row, total)
         for alike in _similar_lines(row):
             is_collapsed = len(alike) > MAX_SPELLED_OUT and not (self._output.verbosity or alike[0].exact)
@@ -153,10 +159,10 @@ def _is_same_on_all(row: Row, total: int) -> bool:
 
 
 def _similar_lines(row: Row) -> list[list[Line]]:
-    """Group the lines of `row` that differ only in numbers which most hosts have a value of their own for.
+    """Group the lines of `row` that differ only in host-specific numbers, such as IP addresses.
 
-    `listen 10.0.0.7` and `listen 10.0.0.8` are similar if most hosts have their own word there. But `listen 0.0.0.0` is
-    not like them, because its first number is not the one that most of those words have.
+    A word is host-specific if most hosts have another one at its position. So `listen 10.0.0.7` and `listen 10.0.0.8`
+    are similar. But `listen 0.0.0.0` is not like them, because most of those words start with 10.
     """
     words = {line: _WORD.findall(line.text) for line in row}
     words_at: defaultdict[int, set[str]] = defaultdict(set)  # the distinct words at each position in the line
@@ -172,6 +178,7 @@ def _similar_lines(row: Row) -> list[list[Line]]:
         if len(words_at[position]) <= many:
             return word
         has_usual_start = _is_most(first_numbers[position, _first_number(word)], len(words_at[position]))
+        # Replace all numbers by one placeholder. A word with an unusual start gets another, and so forms its own group.
         return re.sub(r"\d+", "0" if has_usual_start else "1", word)
 
     alike: defaultdict[tuple[str, ...], list[Line]] = defaultdict(list)
@@ -214,7 +221,7 @@ def _outliers(paragraph: MergedParagraph, all_hosts: Collection[str]) -> set[str
 
 
 def _minority(some: Collection[str], all_hosts: Collection[str]) -> set[str]:
-    """Return `some` if they are few among `all_hosts`, or the others if those are."""
+    """Return the smaller side, `some` or the other hosts, if it is at most a third of `all_hosts`."""
     if _is_most(len(some), len(all_hosts)):
         return set(all_hosts).difference(some)
     return set(some) if _is_most(len(all_hosts) - len(some), len(all_hosts)) else set()

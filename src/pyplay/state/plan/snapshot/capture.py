@@ -103,6 +103,7 @@ def _sent_trees(project: Project, plan: Plan) -> Iterator[str]:
 
 
 def _sources(recorder: Recorder, project: Project, plan: Plan, *, is_saved: bool) -> dict[str, SourceFile]:
+    """Choose the files that the snapshot lists besides those that the plan has read, and return them by path."""
     extra = ExtraFiles(recorder, _password_files(project))
     for directory in project.plugins.folders("callback"):  # planning loads no callbacks, but the apply will
         extra.sources.add_for_apply(directory)
@@ -189,6 +190,7 @@ def _password_files(project: Project) -> Iterator[str]:
 def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Generator[Replay]:
     """Within the block, reads on the controller return the content of `snapshot`. Raises AuthorError."""
     _check_local_directories(snapshot, plan)
+    # If the apply may write on the controller, it logs its tasks, to tell their writes from a user's edits.
     writes_on_controller = (
         bool(plan.undecided_plays)
         or CONTROLLER in plan.hosts
@@ -220,8 +222,8 @@ def read_contents(snapshot: Snapshot, is_selected: Callable[[str], bool]) -> Ite
 def _checkout_of(plan: Plan, playbooks: Sequence[str], planned_in: Path, started_in: Path) -> Path:
     """Return the directory that replaces `planned_in` when the apply looks for the ledger.
 
-    That is another one if the apply is started in another checkout of the project: one with the plan's playbook, or
-    with the same git remote.
+    If the apply was `started_in` another checkout of the project, the result is in that checkout. A checkout is
+    recognized by having the same playbook, or the same git remote.
     """
     if started_in != planned_in and plan.ledger is not None and playbooks:
         playbook = os.path.normpath(planned_in / playbooks[0])
@@ -265,6 +267,7 @@ def _distinct_steps(plan: Plan) -> Iterable[Step]:
 
 
 def _may_write_to_controller(step: Step) -> bool:
+    """Whether `step` may write a file on the controller, as `fetch`, a local task or a third-party action may."""
     if step.verdict is Verdict.READ or (step.verdict is Verdict.NONE and step.settled):
         return False
     if step.is_uncertain:  # then `delegate_to` is uncertain too

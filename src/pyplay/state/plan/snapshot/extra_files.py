@@ -89,7 +89,7 @@ class ExtraFiles:
         traits = traits_of(task.resolved_action)
         if task.args.get("remote_src"):
             return
-        is_include = traits.statement or traits.name == "include_vars"
+        is_include = traits.statement or traits.name == "include_vars"  # a statement is `include_tasks` or the like
         options = ("_raw_params", "file", "dir") if is_include else traits.local_file
         sources = [task.args.get(option) for option in options]
         if task.loop_with in _FILE_LOOPS or any(isinstance(each, str) and "{" in each for each in sources):

@@ -104,7 +104,10 @@ def is_clock_read_again() -> bool:
 
 
 def read_again(call: Call) -> None:
-    """Record that the apply must not rely on the plan's result of `call`."""
+    """Record that the apply must not rely on the plan's result of `call`.
+
+    For a lookup that asks a program or a server, also record its arguments, so that the apply can take a baseline.
+    """
     replay_key = CURRENT.get()
     if inputs.view().is_live:
         return
@@ -124,7 +127,11 @@ def baseline_of(compute: Callable[[], Any]) -> str:
 
 
 def current_result(call: Call, compute: Callable[[], Any], baselines: Mapping[str, str]) -> tuple[Any, bool]:
-    """Return the result that an apply uses for `call`, and whether that differs from the plan's."""
+    """Return the result that an apply uses for `call`, and whether that differs from the plan's.
+
+    The plan's result is used, unless the plan has called `read_again` and the apply's own tasks have changed the
+    result. `baselines` has the digest of each lookup's result before the first task, or "" if it failed then.
+    """
     fresh: list[Any] = []  # holds the result if the plan has none
 
     def compute_fresh() -> Any:
@@ -133,7 +140,9 @@ def current_result(call: Call, compute: Callable[[], Any], baselines: Mapping[st
 
     planned = read_plainly(call, compute_fresh)
     replay_key = CURRENT.get()
+    # A direct call has a recorded result of its own. Any other call is computed from recorded reads, such as the clock.
     is_replayed = not fresh if call.effects.is_direct else is_observation(call)
+    # Nothing is read again for credentials (`LIVE`), inside another lookup (`NESTED`), or in a trial rendering.
     if not is_replayed or replay_key in (LIVE, NESTED) or isinstance(replay_key, ReplayOnly):
         return planned, False
     if not inputs.constant(_mark_of(call), bool):

@@ -134,7 +134,7 @@ class OwnWrites:
         self._ignored: dict[str, bool] = {}
 
     def author_of(self, path: str, changed_ns: int | None, *, is_new: bool) -> Author:
-        """Return who has changed `path` at the time `changed_ns`. That is None if unknown, as for a deletion."""
+        """Return who has changed `path` at `changed_ns`. The time is None if it is unknown, as for a deletion."""
         # The tasks that began before the change, and those of them that were still running at that time.
         earlier = running = self._read_log()
         if changed_ns is not None:
@@ -181,6 +181,7 @@ class OwnWrites:
         return "/ansible_collections/" in path
 
     def _is_ignored(self, path: str) -> bool:
+        """Whether git ignores `path`, which suggests that it is a build product and not a source."""
         if path in self._above_project:
             return False
         if path not in self._ignored:  # the parent comes first, so one git call covers a whole build directory

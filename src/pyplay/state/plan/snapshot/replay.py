@@ -124,7 +124,7 @@ class Replay(SnapshotView):
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         """Return the plan's record of this `kind` of read for `path`, or None to read from disk."""
-        if function is _dispute:
+        if function is _dispute:  # no real read: `disputed_lines` asks this way, to reach the controller from a worker
             return self._dispute_of(path)
         if path and f"{kind} {path}" not in self.records:
             path = os.path.normpath(path)
@@ -137,7 +137,7 @@ class Replay(SnapshotView):
                 self._lacking.add(os.path.normpath(path))
             raise
         if kind == CONTENT and record is not None:
-            self.add_records({path: None})
+            self.add_records({path: None})  # note that the apply has read it
         return record
 
     def _dispute_of(self, path: str) -> tuple[str, ...]:
@@ -219,7 +219,7 @@ class Replay(SnapshotView):
         """
         if kind not in (STAT, LISTING, CONTENT) or CURRENT.get() is LIVE or self._is_changed_by_apply(path):
             return None
-        if f"{OUTPUT} {path}" in self.records:
+        if f"{OUTPUT} {path}" in self.records:  # the revision's own tasks write it
             return None
         if absent := self._absent_ancestor(path):  # a task may have moved a directory there, with old files in it
             was_moved_here = not self._has_changed(path) and self._is_changed_by_apply(absent)
@@ -279,6 +279,7 @@ class Replay(SnapshotView):
         return self._author_of(path, self.own_writes) is Author.APPLY
 
     def _author_of(self, path: str, own_writes: OwnWrites) -> Author:
+        """Return who has changed `path`. If that is unknown but its content is as planned, there is no dispute."""
         now = _fingerprint(path)
         if (path, now) in self._authors:
             return self._authors[path, now]

@@ -95,7 +95,11 @@ class Revision(NamedTuple):
 
     @classmethod
     def of(cls, proposal: Proposal, project: Project, checkout: Checkout) -> Revision:
-        """Return the revision from which `proposal` was made in `checkout`."""
+        """Return the revision from which `proposal` was made in `checkout`.
+
+        Of the snapshot, it keeps the prompts, the environment variables, and the project's files that no task writes.
+        It adds records of its own: which paths tasks write, when the files were supplied, and the commit.
+        """
         snapshot = proposal.snapshot
         root = checkout.root
         top = next((str(each) for each in (Path(root), *Path(root).parents) if os.path.lexists(each / ".git")), root)
@@ -105,6 +109,7 @@ class Revision(NamedTuple):
             *(text[1:] for text in project.request.extra_vars if text.startswith("@")),
             *filter(None, [project.settings.config_file]),
         )
+        # The project consists of these directories and files.
         locations = {
             os.path.normpath(os.path.join(snapshot.directory, each))
             for each in (top, *snapshot.projects, *snapshot.roles, *named_by_options)
@@ -119,6 +124,7 @@ class Revision(NamedTuple):
             kind, _, subject = key.partition(" ")
             if kind in OF_PATHS:
                 return is_in_project(os.path.normpath(subject))
+            # `HOME` is omitted, so a rollback uses the home of the user who runs it.
             return kind == "prompt" or (kind == VARIABLE and subject != "HOME")
 
         records = {key: record for key, record in snapshot.records.items() if is_supplied(key)}
@@ -141,7 +147,9 @@ class Revision(NamedTuple):
         sources = self.snapshot.sources
         executables = (path for path, source in sources.items() if source.digest and source.status.st_mode & S_IXUSR)
         return [
-            bool(sources),  # an older plan or revision has none, but may hold files that git ignores
+            # A revision from an older pyplay has no `sources`, but may hold files that git ignores. So it must not
+            # count as equal to a newer one.
+            bool(sources),
             inputs_digest(replace(proposal, snapshot=self.snapshot)),
             sorted(os.path.relpath(path, self.root) for path in executables if path.startswith(self.top)),
             sorted((os.path.relpath(path, self.root), str(link)) for path, link in records_of(records, "readlink")),
@@ -150,7 +158,10 @@ class Revision(NamedTuple):
         ]
 
     def packed(self) -> tuple[str, dict[str, bytes]]:
-        """Return the manifest and the files, for `ledger.revisions`."""
+        """Return the revision for `ledger.revisions`: an index, and the files that revisions can share.
+
+        The index has all but the contents of files, long listings and `sources`. The ledger calls it `manifest`.
+        """
         records = self.snapshot.records
         files = {key: record for key, record in records.items() if isinstance(record, bytes)}
         for path, names in records_of(records, LISTING):
@@ -192,7 +203,8 @@ class Revision(NamedTuple):
             if not isinstance(value, str):
                 return value
             label, at, path = value.rpartition("@")  # as in `-e @vars.yml` and `--vault-id dev@file`
-            if path.startswith("../") and (at or "=" not in path):
+            is_assignment = not at and "=" in path  # such as the value of `-e name=value`, which is no path
+            if path.startswith("../") and not is_assignment:
                 absolute = os.path.normpath(os.path.join(old.directory, path))
                 if moved(absolute) == absolute:  # it is outside the repository, and so has not moved with it
                     path = absolute
@@ -205,7 +217,7 @@ class Revision(NamedTuple):
             kind, _, subject = key.partition(" ")
             records[f"{kind} {moved(subject)}"] = moved(record) if kind in ("realpath", VARIABLE) else record
             if kind == SUPPLIED and moved(subject) != subject:  # the age of another checkout's files proves nothing
-                records[f"{kind} {moved(subject)}"] = 0
+                records[f"{kind} {moved(subject)}"] = 0  # so each file there counts as changed since the revision
         projects = tuple(map(moved, old.projects))
         roles = tuple(map(moved, old.roles))
         sources = {moved(path): source for path, source in old.sources.items()}
@@ -266,7 +278,7 @@ def _written_by(step: Step, host: str, basedir: str) -> Iterator[str]:
             yield os.path.join(basedir, str(args.get("chdir", "")), str(args["creates"]))
         for resource in (*step.managed, *step.outlook.preview):
             before, after = resource.before or {}, resource.after or {}
-            sets_content = "content" in (*(resource.wanted or ()), *resource.unknown)
+            sets_content = "content" in (*(resource.wanted or ()), *resource.unknown)  # even if it is already there
             if resource.id.kind == "path" and (sets_content or before.get("content") != after.get("content")):
                 yield resource.id.identity
 
@@ -313,5 +325,9 @@ class RevisionRecorder(Recorder):
         return content if isinstance(content, bytes) else super()._read(path)
 
     def _variable(self, name: str) -> str | None:
+        """Return the revision's value of an environment variable, or else record the present one.
+
+        Credentials (`LIVE`) and reads inside a lookup (`NESTED`) are never recorded, and so get the present value.
+        """
         value = super()._variable(name)
         return value if CURRENT.get() in (LIVE, NESTED) else self.records[f"{VARIABLE} {name}"]

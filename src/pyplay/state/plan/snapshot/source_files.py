@@ -103,8 +103,11 @@ class SourceFiles:
             self._sources[path] = SourceFile(FileStatus.of(status), self._digest(path, status))
 
     def _digest(self, path: str, status: os.stat_result) -> str:
-        """Return the digest of a file, or "" for a password, a private key, and a file beyond the limits."""
-        limit = min(MAX_FILE, max(self._room, MAX_SMALL_FILE))
+        """Return the digest of a file, and pass its content to `on_content`.
+
+        The result is "" for a password file, a private key, and a file beyond the limits.
+        """
+        limit = min(MAX_FILE, max(self._room, MAX_SMALL_FILE))  # a small file is hashed even when there is no room left
         if status.st_size > limit or (status.st_dev, status.st_ino) in self._passwords:
             return ""
         self._room -= status.st_size
