@@ -119,7 +119,7 @@ def may_ask_server(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` may contact a server, even in check mode. Any third-party code may."""
     action = traits_of(task.resolved_action)
     has_url = any(isinstance(value, str) and "://" in value for value in _values_of(args))
-    # A module that edits or writes one file may have a URL in its text, which it does not contact.
+    # A URL is only text to a module whose check mode is cheap and exact, or whose file the playbook determines.
     names_url = has_url and not (action.exact_check or action.whole_file)
     is_other_collection = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
     fetches_source = action.moving_source  # such as a URL or a git branch

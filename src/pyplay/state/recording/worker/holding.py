@@ -87,9 +87,10 @@ class Holding:
         tasks: The host, stable address and loop key of each task that changed something in those runs.
         free: The hosts, and the pairs of a host and a task's stable address, for which nothing is held.
         removed: The resources that other runs have removed since the revision was applied.
-        frozen: The resources and files that no task may change, because the rollback restores them from the ledger.
+        frozen: The resources and files that no task may change. The rollback restores them from the ledger instead,
+            or leaves them because another run has changed them since.
         restored: Those of `frozen` that the rollback does change. Their tasks report that as their own change.
-        reverts: In a plan, by host, the changes of `restored` that are still to be added to the forecast.
+        reverts: In a plan, by host, the changes from the ledger that are still to be added to the forecast.
         as_wanted: In an apply, the resources that its plan found as declared. Only the rollback can have changed them.
         held: In an apply, the resources that its plan has held.
     """
