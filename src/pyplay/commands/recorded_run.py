@@ -53,7 +53,7 @@ def run_recorded(
     """
     with closing(open_ledger(project)) as ledger:
         stack = stack_of(project)
-        join_stack(project, ledger, stack, project_of(project), is_plain=True)
+        join_stack(project, ledger, stack, project_of(project), is_regular=True)
         resolve_intents(project, ledger)
         recording = Recording(project, ledger, stack, "run")
         mode = partial(regular_mode, recording.recorder.ledger_view)

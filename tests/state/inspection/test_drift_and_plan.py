@@ -30,7 +30,7 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.writer import Writer
 from pyplay.state.inspection.prober import is_read_in_full
 from pyplay.state.inspection.readers import DriftReaders
-from pyplay.state.inspection.state_reader import Baseline, StateReader
+from pyplay.state.inspection.state_reader import ComparedWith, StateReader
 
 KEY, OTHER_KEY = (f"ssh-ed25519 {base64.b64encode(bytes(16) + tail).decode()} c" for tail in (b"one", b"two"))
 TEXT = "first\nport=1\nlast\n"
@@ -277,5 +277,5 @@ def test_packages_from_a_requirements_file_are_not_probed(tmp_path):
     installed = report("Install", None, {"version": "1"}, key)
     with closing(ledger_at(tmp_path / "ledger.db")) as ledger:
         Writer(ledger, "run").write([replace(installed, claim=replace(installed.claim, module="pip", implied=True))])
-        reader = StateReader(ledger, "web1", Baseline.READINGS)
+        reader = StateReader(ledger, "web1", ComparedWith.READINGS)
         assert asyncio.run(DriftReaders(ledger, None, ["web1"]).run(reader, ["web1"], None)).unprobed.keys() == {key}

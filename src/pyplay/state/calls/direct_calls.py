@@ -4,7 +4,7 @@ A `DirectCall` is an object whose code runs in a worker and makes the module cal
 and connections of an ordinary run, `call_hosts` runs a generated play with one dummy task. Instead of that task, the
 workers run each host's direct call.
 
-By default, a host is reached as in its last run: through the same cluster and zone (`follow_recorded_way`).
+By default, a host is reached as in its last run: through the same cluster and zone (`use_last_cluster`).
 """
 
 from __future__ import annotations
@@ -146,7 +146,9 @@ class OpenPlay:
                 on_answer(machine, answer)
 
 
-def on_recorded_way(project: Project, ledger: Ledger, machines: Collection[str]) -> tuple[Project, dict[str, str]]:
+def copy_with_last_cluster(
+    project: Project, ledger: Ledger, machines: Collection[str]
+) -> tuple[Project, dict[str, str]]:
     """Return a copy of `project` that reaches `machines` as their last run did, and shares its plays and variables.
 
     Also return the inventory's name for each machine that the workers of this copy can reach. They cannot reach one
@@ -154,7 +156,7 @@ def on_recorded_way(project: Project, ledger: Ledger, machines: Collection[str])
     """
     _ = project.loader, project.store  # they must exist before the copy is made
     follower, records = copy.copy(project), with_documents(ledger, MACHINE, machines)
-    follow_recorded_way(follower, records, machines, copy_of=project)
+    use_last_cluster(follower, records, machines, copy_of=project)
     reached = (name for name in machines if _executor_for(project, records, name) == follower.settings.executor)
     return follower, {name: host.name for name in reached if (host := project.inventory.get_host(name))}
 
@@ -164,7 +166,7 @@ def base_directory(project: Project) -> str:
     return project.directories[0] if project.request.playbooks and project.directories else project.directory
 
 
-def follow_recorded_way(project: Project, ledger: Ledger, machines: Collection[str], copy_of: Project) -> None:
+def use_last_cluster(project: Project, ledger: Ledger, machines: Collection[str], copy_of: Project) -> None:
     """Have `project` reach `machines` through the cluster and zones of their last run.
 
     Without its zone, a private address may lead to another machine than last time. A zone that the inventory sets takes
@@ -209,7 +211,7 @@ def _call_on_one_executor(
 ) -> dict[str, Any]:
     direct_project, console = _quiet_project(project)
     names = {_add_host(direct_project, ledger, name): name for name in direct_calls}  # by name in the inventory
-    follow_recorded_way(direct_project, ledger, direct_calls, copy_of=project)
+    use_last_cluster(direct_project, ledger, direct_calls, copy_of=project)
     plays = direct_project.loader.load_text(_dummy_playbook(names, throttle), AD_HOC, basedir=base_directory(project))
     collector = _AnswerCollector(names, on_answer)
     mode = DirectMode({host: direct_calls[name] for host, name in names.items()})

@@ -33,7 +33,7 @@ from pyplay.state.inspection.observed import observed_by_machine
 from pyplay.state.inspection.readers import DriftReaders
 from pyplay.state.inspection.run_times import RunTimes
 from pyplay.state.inspection.scanning import Scanner, becomes_root, login_route
-from pyplay.state.inspection.state_reader import Baseline, StateReader, deciding_claim
+from pyplay.state.inspection.state_reader import ComparedWith, StateReader, deciding_claim
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence
@@ -155,7 +155,7 @@ class DriftCheck:
         calls: dict[str, Any] = {}
         for machine, scopes in self.scopes.items():
             paths, scanner = self._command_paths[machine], scanners.get(machine)
-            reader = StateReader(ledger, machine, Baseline.READINGS, (), paths, scanner, max_diff_size=size)
+            reader = StateReader(ledger, machine, ComparedWith.READINGS, (), paths, scanner, max_diff_size=size)
             calls[machine] = partial(readers.run, reader, scopes)
 
         unreported: dict[str, MachineState | DirectCallFailure] = {}

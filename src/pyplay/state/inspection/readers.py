@@ -14,7 +14,7 @@ from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with
 from pyplay.ledger.readings import manifest_digests
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Entries, Fetched, Selection
-from pyplay.state.inspection.state_reader import Baseline, Request, StateReader, deciding_claim
+from pyplay.state.inspection.state_reader import ComparedWith, Request, StateReader, deciding_claim
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -52,7 +52,7 @@ def apply_readers(ledger: Ledger, requests: Mapping[str, Sequence[Request]], *, 
             record = {MACHINE.key(name): MACHINE.stored(records, name).document}
             own_blobs = {digest: blobs[digest] for digest in digests[name] if digest in blobs}
             view = prefetched(ledger, Selection(documents=record), rows=Fetched({}, {}, record), blobs=own_blobs)
-            readers[name] = StateReader(view, name, Baseline.APPLY, requests[name], probes=probes)
+            readers[name] = StateReader(view, name, ComparedWith.APPLY, requests[name], probes=probes)
     return readers
 
 
@@ -67,7 +67,7 @@ def intent_reader(ledger: Ledger, machine: str, scopes: Iterable[str]) -> StateR
             claim = entry.claims[0]  # an intent has only one
             if claim.machine == machine and not (claim.limited_user and entry.key in keys_of_root):
                 requests.append(Request(entry, claim))
-    return StateReader(ledger, machine, Baseline.INTENTS, requests)
+    return StateReader(ledger, machine, ComparedWith.INTENTS, requests)
 
 
 class DriftReaders:

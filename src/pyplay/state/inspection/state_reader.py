@@ -69,8 +69,8 @@ _OTHER_MACHINE = NotProbed("the resource was recorded on a different machine")
 _UNREAD_TREE = NotProbed("its files cannot be read")
 
 
-class Baseline(Enum):
-    """What the caller compares the resources with. This is not the *baseline* of the watched directories."""
+class ComparedWith(Enum):
+    """What the caller compares the resources with."""
 
     APPLY = auto()  # the tasks of the running apply, which takes its first or last reading
     READINGS = auto()  # how the last apply has left them; a difference is drift
@@ -108,7 +108,7 @@ class StateReader:
 
     ledger: Ledger
     machine: str
-    baseline: Baseline
+    compared_with: ComparedWith
     requests: Sequence[Request] = ()
     command_paths: Sequence[CommandPath] = ()
     scanner: Scanner | None = None
@@ -136,7 +136,7 @@ class _StateCollector:
         self._reader = reader
         self._ledger = reader.ledger
         self._machine = reader.machine
-        self._baseline = reader.baseline
+        self._compared_with = reader.compared_with
         self._connect = connect
         self._entries: dict[Key, LedgerEntry] = {}  # those that the host is asked about
         self.answer = MachineState(reader.machine)
@@ -156,7 +156,7 @@ class _StateCollector:
             # A data resource exists only in the ledger, so an unconfirmed change did not happen.
             if claim.module == DATA:
                 answer.observed[entry.key] = None
-            elif claim.implied and self._baseline is not Baseline.INTENTS:  # such as pip with `requirements`
+            elif claim.implied and self._compared_with is not ComparedWith.INTENTS:  # such as pip with `requirements`
                 answer.unprobed[entry.key] = ONLY_A_PLAN
             elif entry.is_named and not claim.unreadable:  # neither is encrypted with another key
                 by_route[dumps(claim.route)][entry.key] = request
@@ -168,7 +168,7 @@ class _StateCollector:
                 await self._read_route(requests)
             except BecomeError as error:
                 # A missing user only leaves these resources unread. So does any failure to become a user in an apply.
-                if not error.no_such_user and self._baseline is not Baseline.APPLY:
+                if not error.no_such_user and self._compared_with is not ComparedWith.APPLY:
                     raise
                 answer.unprobed |= dict.fromkeys(requests, NotProbed(str(error)))
 
@@ -192,7 +192,7 @@ class _StateCollector:
         for entry, claim, *_ in usable:
             if self._reader.probes and entry.key not in answer.observed and entry.key not in answer.unprobed:
                 await self._probe(entry.key, claim, prober)
-        if self._baseline is not Baseline.INTENTS:
+        if self._compared_with is not ComparedWith.INTENTS:
             for entry, claim, *_ in usable:
                 await self._repeat_calls(entry, claim, prober)
 
@@ -218,13 +218,13 @@ class _StateCollector:
         """
         name = request.entry.key.id
         is_from_dnf = name.kind == "package" and short_name(request.claim.module) in ("dnf", "dnf5")
-        return name._replace(kind="rpm") if self._baseline is Baseline.INTENTS and is_from_dnf else name
+        return name._replace(kind="rpm") if self._compared_with is ComparedWith.INTENTS and is_from_dnf else name
 
     def _read_options(self, request: Request) -> dict[str, Any]:
         """Return what to read for `request`. A log that was only touched may be large, and need not be hashed."""
         entry = request.entry
         claim = deciding_claim(entry, None)
-        if self._baseline is Baseline.INTENTS or claim is None:
+        if self._compared_with is ComparedWith.INTENTS or claim is None:
             return {}
         is_whole_file = any("content" in each.watched for each in entry.claims)
         options: dict[str, Any] = {"content": is_whole_file or request.content or bool(entry.override)}
@@ -267,7 +267,7 @@ class _StateCollector:
     async def _repeat_calls(self, entry: LedgerEntry, claim: Claim, prober: Prober) -> None:
         """Repeat in check mode the calls of `entry` that manage more than has been read, and correct `answer`."""
         replayer = Replayer(self._ledger, self._entries, prober, self.answer)
-        is_for_drift = self._baseline is Baseline.READINGS
+        is_for_drift = self._compared_with is ComparedWith.READINGS
         if is_for_drift and not entry.reading:
             await replayer.check(entry, claim)
             return
@@ -323,7 +323,7 @@ class _StateCollector:
     async def scan(self, scanner: Scanner) -> None:
         """Add the scan of the watched directories. For drift, also add how they differ from their baseline."""
         answer = self.answer
-        is_for_drift = self._baseline is Baseline.READINGS
+        is_for_drift = self._compared_with is ComparedWith.READINGS
         routes = [request.claim.route for request in self._reader.requests]
         routes += (json.loads(path.route) for path in self._reader.command_paths)
         scanner = replace(scanner, route=scanner.route or scanning_route(routes) or login_route({}))

@@ -131,7 +131,7 @@ class TaskWatch:
             return
         remote = cast("TaskRemote", call.remote)
         claimant = Claimant(item)
-        claimant.take_route(*await remote.route())
+        claimant.set_route(*await remote.route())
         only_file = ""
         secret_options = [name for name in call.args if names_secret(str(name))]
         if traits_of(call.task.resolved_action).is_third_party and recorder.calls:

@@ -230,7 +230,7 @@ class AppliedItem:
 
     async def _mark_pending_change(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action, and report a change if an earlier run's change has yet to be loaded, or is rolled back."""
-        return self._recorder.with_owed_change(await proceed(call))
+        return self._recorder.with_pending_load(await proceed(call))
 
     async def _mark_replaced_as_changed(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action. If it replaces its resource, it counts as changed whatever the module says."""

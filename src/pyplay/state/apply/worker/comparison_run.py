@@ -78,8 +78,11 @@ class ComparisonTerms:
     """What all comparisons of an apply share.
 
     Attributes:
+        approvals: Remembers the steps that are confirmed: an earlier round has found them as planned.
         tasks: The tasks that are known before the run, by address.
         planned_at: The time at which the plan was made.
+        strict: Under `--strict`, confirmed steps are compared again.
+        no_refresh: Under `--no-refresh`, the steps that change nothing are not compared.
     """
 
     plan: Plan
@@ -92,7 +95,10 @@ class ComparisonTerms:
 
 
 class ComparisonRun:
-    """Runs the comparison that `work` requests, in place of the placeholder task of `run`."""
+    """Runs the comparison that `work` requests, in place of the placeholder task of `run`.
+
+    `controller.preflight` sends a round for each host before its first task, and another to stop a host that differs.
+    """
 
     def __init__(self, run: TaskRun, work: ComparisonRound, terms: ComparisonTerms) -> None:
         self._run = run
@@ -335,7 +341,7 @@ class ComparisonRun:
         differences = observation.differences_from(current) if current else []
         # The planned call can be repeated only if it manages the resource, has worked, and its login is known.
         can_probe = planned.change is not Change.READ and not call.failed and step.route
-        needs_probe = current is None or (not differences and observation.is_undecided_by(current))
+        needs_probe = current is None or (not differences and observation.needs_probe_despite(current))
         if not (needs_probe and can_probe):
             return current, differences
         if id(call) not in probes:
@@ -394,6 +400,7 @@ class ComparisonRun:
             if not (is_public or self._run.context.options.diff):
                 return []
             result = await remote.module("ansible.builtin.slurp", {"src": path})
+            # This is the diff that the task would show now: from the present text to its `content`.
             now = {"before": base64.b64decode(result["content"]).decode(), "after": content}
             return edited_lines(step, now, self._run.base.environment.secrets)
         return []

@@ -66,7 +66,7 @@ class Observation(NamedTuple):
     def _name(self) -> str:
         return resource_name(self.resource.id.kind, self.resource.id.without_digest)
 
-    def is_undecided_by(self, current: Resource) -> bool:
+    def needs_probe_despite(self, current: Resource) -> bool:
         """Whether the attributes in `current` do not show if the task still has its planned work, so a probe must.
 
         For example, a task appends a user to a group, and the user's groups have changed since the plan. Only the
@@ -78,7 +78,7 @@ class Observation(NamedTuple):
     def differences_from_probe(self, probed: Resource) -> list[str]:
         """Like `differences`, for the resource as a repetition of the planned call has found it."""
         lines = self.differences(probed.before, exact=True)
-        if not lines and self.is_undecided_by(probed) and probed.change is not self.resource.change:
+        if not lines and self.needs_probe_despite(probed) and probed.change is not self.resource.change:
             return [f"{self._name}: {other_change_line(self.resource, probed)}"]
         return lines
 

@@ -9,6 +9,7 @@ These are:
 - a task that runs again, because its block is retried;
 - a task that uses a variable which a failure has kept from being set, such as the clean-up in a `rescue`.
 
+A task is called unplanned if the plan has no step for it, and unchecked if it is not compared for any of these reasons.
 They are exempt from the comparison with the plan. So are the handlers that they or a prune notify, and the tasks that
 read the variables they set. All other tasks on the host are still checked, and so are all commands to a network device
 (see `device_commands`).
@@ -120,8 +121,9 @@ class UnplannedTasks:
         """
         not_run = [task]
         handling: list[Task] = []  # the tasks of the `rescue` and `always` sections
-        # Go outwards through the blocks until one rescues the failure, or no further one has either section.
+        # The outer blocks do not matter up to the first `guarded` one, which has a `rescue` or an `always`.
         frames = list(dropwhile(lambda frame: not frame.block.guarded, _frames_at(task, state)))
+        # Go outwards from the innermost block, until one rescues the failure.
         for frame in reversed(frames):
             not_run += tasks_of(frame.items[frame.place :])
             handling += tasks_of((*frame.block.rescue, *frame.block.always))
@@ -159,6 +161,7 @@ def _prefix(address: str) -> str:
 
 
 def _ran_unchecked(result: TaskResult) -> bool:
+    """Whether the task was exempt from the comparison. In an apply's results, `open_ended` says that."""
     return any(step.open_ended for step in steps_of(result))
 
 

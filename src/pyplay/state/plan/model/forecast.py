@@ -147,7 +147,7 @@ class Forecast:
     """
 
     def __init__(self) -> None:
-        self.first = ""  # the first task that may alter the machine
+        self.first_writer = ""  # the first task that may alter the machine
         self.has_work = False  # whether one of those tasks counts as a change; see `UNSEEN`
         self.expected_changes = ExpectedChanges()  # the changes in `expected`, in order and with their authors
         self._marks: dict[str, str] = {}  # by mark: the first task that has it
@@ -171,7 +171,7 @@ class Forecast:
         for resource in effect.expected:
             self.expected_changes.add(resource, effect.author)
         if effect.resources or effect.paths or OPAQUE in effect.marks:
-            self.first = self.first or task
+            self.first_writer = self.first_writer or task
             self.has_work |= UNSEEN not in effect.marks
         for mark in effect.marks:
             self._marks.setdefault(mark, task)

@@ -37,15 +37,18 @@ _CODE_FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", 
 _DATA_FOLDERS = ("templates", "files")  # a run reads only what a task names there
 _SUFFIXES = (".yml", ".yaml", ".j2")
 _FILE_LOOPS = ("file", "fileglob", "first_found", "filetree", "community.general.filetree")
+# lookup('env', 'NAME')
 _ENV_LOOKUP = re.compile(rb"""env['"]\s{0,9},\s{0,9}['"](\w{1,200})['"]""")
+# The arguments of lookup('file', ...) or of {% include ... %}
 _FILE_LOOKUP = re.compile(
     rb"""['"](?:[\w.]+\.)?(?:file|fileglob|filetree|first_found|template|ini|csvfile|unvault)['"]\s{0,9},([^)]{1,400})"""
     rb"|\{%[-+]?\s{0,9}(?:include|import|from|extends)\s([^%]{1,400})"
 )
+# src: app.conf, or src=app.conf
 _SOURCE = re.compile(rb"""\bsrc(?:: {1,9}|=)(?:['"]([^'"\n]{1,400})|([^\s,}]{1,400}))""")
 _DATA_PATH = re.compile(rb"\b(?:files|templates)/[\w./{*-]{0,400}")  # as in a local command
 _QUOTED = re.compile(rb"""['"]([^'"]+)['"]""")
-_COMPUTED = re.compile(rb"""^\s*[^\s'"]|[~+]""")
+_COMPUTED = re.compile(rb"""^\s*[^\s'"]|[~+]""")  # an argument that is a variable, or is joined from parts
 _OWN_DIRECTORY = re.compile(r"\{\{\s*(?:playbook_dir|role_path)\s*\}\}/")
 _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
 
@@ -59,7 +62,7 @@ class _Mention(NamedTuple):
 
 
 class ExtraFiles:
-    """Chooses the `sources` for the snapshot of `recorder`, which must be installed in `base/source/inputs.py`.
+    """Chooses the `sources` for the snapshot of `recorder`, which must be the active view of `base.source.inputs`.
 
     `passwords` holds the paths of password files.
     """
@@ -97,13 +100,13 @@ class ExtraFiles:
         directories = [*_own_directories(task), basedir]
         folders = [name for name in _DATA_FOLDERS if name == traits.subdir or task.loop_with in _FILE_LOOPS]
         for name in strings_in(sources):
-            first_word = name.partition(" ")[0] if traits.text == "command" else name
+            first_word = name.partition(" ")[0] if traits.text == "command" else name  # a script has arguments
             for path in named_paths(first_word, directories, folders):
                 self.sources.add_tree(path)
 
     def add_named_in_files(self, playbook_dirs: Sequence[str], role_dirs: Sequence[str]) -> None:
         """Add the files that the sources so far mention: in a lookup, an `include`, or a task that was not loaded."""
-        while self._mentions:
+        while self._mentions:  # `add_tree` has each new file scanned, which may add further mentions
             source, name, is_src = self._mentions.pop()
             directories = [*(each for each in role_dirs if source.startswith(f"{each}/")), *playbook_dirs]
             # The directory of a `src` may be a whole build, for `synchronize`.

@@ -55,7 +55,7 @@ class ControllerFiles:
     @property
     def has_changes(self) -> bool:
         """Whether a task that counts as a change acts on the controller."""
-        return bool(self._possible.first)
+        return bool(self._possible.first_writer)
 
     @property
     def listed_paths(self) -> Mapping[str, str]:
@@ -77,7 +77,7 @@ class ControllerFiles:
             return Writer(task, Flaw.REPLACED)
         if task := self.listed_writer_of(paths):  # a program may read any file, but is not known to read that one
             return Writer(task, Flaw.OUTDATED)
-        return _writer("", self._possible.first or self._task_writing_anywhere())
+        return _writer("", self._possible.first_writer or self._task_writing_anywhere())
 
     def writer_of(self, paths: Collection[str]) -> Writer | None:
         """Return a task that may change one of `paths`."""

@@ -133,7 +133,7 @@ class ItemExpectation:
             cause,
             forecast.task_with_mark(OPAQUE),  # it may change anything
             self._step.undecided.decided_by,  # the step needs its result
-            forecast.first,  # the first that may change something
+            forecast.first_writer,  # the first that may change something
             forecast.task_with_mark(UNSEEN),  # it counts as no change, but the plan has not run it
         )
         earlier = (name for name in candidates if name and name != self._task.label)

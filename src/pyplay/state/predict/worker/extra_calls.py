@@ -87,14 +87,14 @@ async def _probed(step: Step, probe: ItemProbe) -> Step:
     item = probe.recorder.item
     claimant = probe.recorder.claimant
     call = extra_call(probe, item.templar(), item.arguments or {}, diff=False)
-    source_may_change = probe.forecasts.forecast(CONTROLLER).first  # an earlier task writes on the controller
+    source_may_change = probe.forecasts.forecast(CONTROLLER).first_writer  # an earlier task writes on the controller
     probes = await _observe(call, probe.forecast, reads_source=not source_may_change)
     if not probes:
         return step
     # What a host reports counts against its quota of the controller's memory.
     item.context.quota_of(item.host).keep(sum(cost_of_keeping(each.resources) for each in probes))
     # The apply needs the route to look at the same files again.
-    claimant.take_route(*await call.remote.route())
+    claimant.set_route(*await call.remote.route())
     return replace(step, undecided=replace(step.undecided, probes=probes), route=claimant.route)
 
 

@@ -97,7 +97,7 @@ class ForecastLog:
     @property
     def earlier_work(self) -> str:
         """The first task that may change something on any machine, or ""."""
-        return self.forecast(_ANY_MACHINE).first
+        return self.forecast(_ANY_MACHINE).first_writer
 
     def add_work(self, task: str) -> None:
         """Tell all workers that later reads may be affected by `task`."""

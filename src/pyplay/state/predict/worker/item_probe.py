@@ -5,9 +5,9 @@ about its paths. For example, one task will link `/srv/current` to `/srv/v2`, an
 `/srv/current/app.conf`. The host is told of the link, and so reports the file that the apply will really write.
 
 A query of the forecast returns the name of the responsible task, or "". Variables called `cause` hold such a name.
-`forecast.first` is the first task that may change anything, and the mark `OPAQUE` means that one may have changed
-everything, as a command may. Where no prediction is possible, `Unknown.refuse()` raises an error that leaves the item
-undecided until the apply. The methods called `defer_…` do that.
+`forecast.first_writer` is the first task that may change anything, and the mark `OPAQUE` means that one may have
+changed everything, as a command may. Where no prediction is possible, `Unknown.refuse()` raises an error that leaves
+the item undecided until the apply. The methods called `defer_…` do that.
 
 Two kinds of item need more than module calls: `synchronize`, which gets a dry run of rsync (`transfer_probe`), and a
 task on a network device (`_run_on_device`).
@@ -226,7 +226,7 @@ class ItemProbe:
         `reached` holds the resources that a previous probe reported.
         """
         forecast = self.forecast
-        if not forecast.first and not self._own_forecast.first:
+        if not forecast.first_writer and not self._own_forecast.first_writer:
             return {}
         paths = traits.paths_to_follow(args)
         for resource in reached:
@@ -253,7 +253,7 @@ class ItemProbe:
         route = await remote.route()
         self._routes[self._item.target] = route
         if self.recorder.ledger_view is None:  # the apply needs the route to compare the host with the plan
-            self.recorder.claimant.take_route(*route)
+            self.recorder.claimant.set_route(*route)
 
         await self._wait_for_earlier_items(self.recorder.position)
         for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
@@ -286,7 +286,7 @@ class ItemProbe:
             await cast("TaskRemote", call.remote).reach()
         # The playbook expects that this host may not be up yet, so an earlier task on the controller may start it.
         if traits_of(task.resolved_action).name == "wait_for_connection" and self.files.has_changes:
-            starter = self.forecasts.forecast(CONTROLLER).first
+            starter = self.forecasts.forecast(CONTROLLER).first_writer
             self.forecasts.add(self.machine(), Effect(task=starter, marks=(PROVISIONS,)))
         if not traits.always_runs(task, args):
             return traits_of(task.resolved_action).waits  # a plan never waits
@@ -317,7 +317,7 @@ class ItemProbe:
             else:
                 answer, self.unknown_content = await run_with_known_content(call)
         facts = answer.get("ansible_facts")
-        if is_map(facts) and facts.get("ansible_local") and self.forecast.first:
+        if is_map(facts) and facts.get("ansible_local") and self.forecast.first_writer:
             self.has_fact_scripts = await _has_fact_scripts(call)
         return answer
 
@@ -382,7 +382,7 @@ class ItemProbe:
             name = "/" + source.rpartition("/")[2]
             cause = first_cause(task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
             if not cause and answer.get("failed"):
-                cause = controller.first
+                cause = controller.first_writer
             if cause:
                 Unknown(f"a controller file that '{cause}' may change").refuse()
 

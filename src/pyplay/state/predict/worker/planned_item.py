@@ -356,7 +356,7 @@ class PlannedItem:
             earlier_work=probe.forecasts.earlier_work,
         )
         answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `classify` needs that
-        answer = self._conclude(args, self._recorder.with_owed_change(answer), classification)
+        answer = self._conclude(args, self._recorder.with_pending_load(answer), classification)
         # `call.store` has the variables that an action plugin has set. A stored answer would not set them, so drop it,
         # and the apply runs the task again.
         if call.store and self._draft.step is not None:

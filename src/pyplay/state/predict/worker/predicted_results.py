@@ -146,7 +146,7 @@ def predicted_facts(
         short = name.removeprefix("ansible_")
         cause = altered.get(short)
         if not cause and short == "local" and has_scripts:  # a script in `facts.d` may read anything
-            cause = forecast.first
+            cause = forecast.first_writer
         if not cause and not short.startswith(_STABLE_FACTS):
             cause = opaque
         if cause:

@@ -81,8 +81,8 @@ def classify(
     if answer.get("failed") and not cause:
         # A third party's module does not say what it lacks for its file, such as the directory or a key.
         writes_file = any(resource.writes for resource in managed)
-        if forecast.first and writes_file and traits_of(task.resolved_action).is_third_party:
-            return Classification(Verdict.UNDECIDED, forecast.first)
+        if forecast.first_writer and writes_file and traits_of(task.resolved_action).is_third_party:
+            return Classification(Verdict.UNDECIDED, forecast.first_writer)
         return Classification(Verdict.FAILURE, problem=str(answer.get("msg")))
     # Check mode succeeds without some things that the real call needs, such as the owner of a file.
     if not answer.get("failed") and (needed := _unmet_need(managed, forecast)) is not None:
@@ -103,7 +103,7 @@ def classify(
 
 def _task_that_affects(resources: Sequence[Resource], forecast: Forecast) -> str:
     """Return the name of an earlier task that may change one of `resources`, or what they are made from."""
-    if not forecast.first:  # no earlier task changes anything
+    if not forecast.first_writer:  # no earlier task changes anything
         return ""
     return forecast.task_with_mark(OPAQUE) or first_cause(map(forecast.may_affect, resources))
 
@@ -118,7 +118,7 @@ def _task_that_provides(lacks: Any, forecast: Forecast) -> str:
     needed = ResourceId(*map(str, lacks))
     if not _may_be_created(needed, forecast):
         return ""
-    return forecast.writes(needed.identity) or forecast.changes_kind(needed.kind) or forecast.first
+    return forecast.writes(needed.identity) or forecast.changes_kind(needed.kind) or forecast.first_writer
 
 
 def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId | None:
@@ -149,8 +149,8 @@ def without_uncertain_values(resource: Resource, forecast: Forecast, *, unsure: 
     """Return `resource` with those future values marked as unknown that an earlier task may make wrong.
 
     Those in `resource.derived` follow from the host's present state, so they always become unknown. Those in
-    `resource.moving`, such as a package's latest version, do only if a task changes the resource or a file that
-    determines them, such as a package list.
+    `resource.moving`, such as a package's latest version, become unknown only if a task changes the resource or a file
+    that determines them, such as a package list.
     """
     if resource.after is None:
         return resource
@@ -197,7 +197,7 @@ def content_diffs(diff: object) -> tuple[Mapping[str, Any], ...]:
 
 def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
     """Return the name of an earlier task that overwrites a file that contains one of `resources`, such as a line."""
-    if not forecast.first:
+    if not forecast.first_writer:
         return ""
     file_parts = (each for each in resources if each.writes and FILE_CONTENT in (each.before or ()))
     containing_files = (part.writes[0] for part in file_parts)
@@ -205,6 +205,9 @@ def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
 
 
 def has_new_source(resource: Resource, expected: Forecast) -> bool:
-    """Whether the `expected` changes edit a file on the host from which the path `resource` is made."""
+    """Whether an earlier task is `expected` to edit a file on the host from which the path `resource` is made.
+
+    The resource's own files, and the tree below it, are not sources.
+    """
     source_paths = set(resource.reads).difference(resource.writes, [resource.id.identity + "/"])
     return resource.id.kind == "path" and any(map(expected.writes, source_paths))

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 async def probe_transfer(call: ActionCall, recorder: ItemRecorder, forecasts: ForecastLog) -> tuple[Result, Transfer]:
     """Return the answer of `call` in check mode, and its transfer. Raises ActionFailed."""
     connection, become = await call.remote.route()
-    recorder.claimant.take_route(connection, become)
+    recorder.claimant.set_route(connection, become)
     dest = call.args.get("dest")
     pulls = call.args.get("mode") == "pull"
     machines = [recorder.machine(), call.host]  # the machines that the transfer may read or write
@@ -35,7 +35,9 @@ async def probe_transfer(call: ActionCall, recorder: ItemRecorder, forecasts: Fo
         real = forecasts.forecast(machines[0]).through_links(dest + "/").removesuffix("/")
         call = replace(call, args={**call.args, "dest": real})
     answer, transfer = await dry_run(call.task.resolved_action, call)
-    is_untouched = not any(each.first or each.task_with_mark(UNSEEN) for each in map(forecasts.forecast, machines))
+    is_untouched = not any(
+        each.first_writer or each.task_with_mark(UNSEEN) for each in map(forecasts.forecast, machines)
+    )
     is_source_final = is_untouched
     if transfer.source:
         inputs.note_path(transfer.source, is_listed=True)

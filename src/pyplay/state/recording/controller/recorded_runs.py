@@ -157,16 +157,16 @@ class Recording:
         update(self.ledger, build_transaction)
 
 
-def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
+def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_regular: bool = False) -> None:
     """Record that the project `owner` uses `stack`.
 
-    Raises LedgerError if the stack is another project's, or if the ledger has another key. A regular run (`is_plain`)
+    Raises LedgerError if the stack is another project's, or if the ledger has another key. A regular run (`is_regular`)
     is only warned of the key, because playbooks must work without the ledger.
     """
     check_stack(project, ledger, stack, owner)
     problem = key_problem(ledger)
     if problem:
-        if not is_plain:
+        if not is_regular:
             raise LedgerError([problem])
         project.warn(replace(problem, severity=Severity.WARNING))
     is_new = is_new_workspace(ledger)

@@ -63,7 +63,7 @@ class Claimant:
     """The loop item that makes a claim. A task without a loop has one item.
 
     Attributes:
-        machine: The name of the machine on which its calls run. Empty until `take_route` is called.
+        machine: The name of the machine on which its calls run. Empty until `set_route` is called.
         route: The variables that say how it connects, and as which user. Empty until then, too.
     """
 
@@ -97,7 +97,7 @@ class Claimant:
         except AuthorError:
             return None
 
-    def take_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
+    def set_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
         """Set `route` and `machine`, now that it is known how the item connects."""
         item = self._item
         self.route = route_of(item.task, connection, become, self._variables_of_target())

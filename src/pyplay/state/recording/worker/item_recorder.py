@@ -182,9 +182,9 @@ class ItemRecorder:
         may_be_pending = self._is_restored or (view is not None and view.loads and item.task.register)
         if view is None or not may_be_pending or any(each.changes for each in self.resources):
             return False
-        return self._is_restored or view.owes_change(item.host, item.task.address, self.claimant.key())
+        return self._is_restored or view.has_pending_load(item.host, item.task.address, self.claimant.key())
 
-    def with_owed_change(self, answer: Result) -> Result:
+    def with_pending_load(self, answer: Result) -> Result:
         """Return the `answer` of the item's action, with `changed` set if a pending load or a rollback needs that."""
         has_succeeded = not (answer.get("failed") or answer.get("skipped") or answer.get("unreachable"))
         if has_succeeded and self._has_only_pending_change():
@@ -305,7 +305,7 @@ class ItemRecorder:
         if self.ledger_view is None:
             return known_finding() if known_finding else await examiner(call)
         connection, become = await call.remote.route()
-        self.claimant.take_route(connection, become)
+        self.claimant.set_route(connection, become)
         self._environment = call.remote.environment
         # `records` is true if the run writes to the ledger, and false in a plan.
         if self.ledger_view.records and may_destroy(call.args) and not self.is_check_mode:

@@ -77,7 +77,7 @@ class LedgerView:
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
         self.signs_steps = False  # in a plan, whether steps need their signatures (see `predict.worker.signatures`)
         self.notes_variable_reads = False  # in a plan with `--skip-unchanged`
-        self.loads: Mapping[str, set[str]] = {}  # by host, the items with a pending load; see `owes_change`
+        self.loads: Mapping[str, set[str]] = {}  # by host, the items with a pending load; see `has_pending_load`
         self.holding: Holding | None = None  # in a rollback
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
 
@@ -123,7 +123,7 @@ class LedgerView:
         """For `--no-refresh`, return the resources that a task has last applied with `args`, if still valid."""
         return self._recorded_answers.resources_of(machine, claimant, args)
 
-    def owes_change(self, host: str, address: str, item: str | None = None) -> bool:
+    def has_pending_load(self, host: str, address: str, item: str | None = None) -> bool:
         """Whether the task at `address` must report `changed`, for `item` or else for any item.
 
         It must if it has a pending load: an earlier run made its change, and ended before later tasks could act on it.

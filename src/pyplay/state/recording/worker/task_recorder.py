@@ -41,7 +41,7 @@ class TaskRecorder:
         self._ledger_view = ledger_view
         self.positions: dict[int, tuple[int, Mapping[str, Any]]] = {}
         if ledger_view is not None:
-            protect_prompt_answers(run.play, run.base)
+            protect_prompt_answers(run.play, run.base)  # so that the ledger encrypts them
             ledger_view.lifecycle.task_started(run.task)
 
     def replay_key(self) -> ReplayKey:
@@ -66,8 +66,14 @@ class TaskRecorder:
         finished = await self._run.run_items(hooks)
         run = self._run
         view = self._ledger_view
-        if view is not None and finished.looped and finished.register and view.owes_change(run.host, run.task.address):
-            finished = replace(finished, result={**finished.result, "changed": True})  # the item itself may be gone
+        # An interrupted run may have changed an item that has since left the loop. Later tasks must still react to it.
+        if (
+            view is not None
+            and finished.looped
+            and finished.register
+            and view.has_pending_load(run.host, run.task.address)
+        ):
+            finished = replace(finished, result={**finished.result, "changed": True})
         steps = tuple(step for ended in run.outcomes for step in steps_of(ended))
         if not steps:
             return finished
@@ -80,7 +86,10 @@ class TaskRecorder:
 
 
 class RecordedTask(TaskHooks):
-    """A task that is recorded, but neither planned nor checked against a plan. `parts` gives an item's middleware."""
+    """A task that is recorded, but neither planned nor checked against a plan.
+
+    `parts` returns the functions that wrap one item and its module calls.
+    """
 
     def __init__(
         self, run: TaskRun, ledger_view: LedgerView | None, parts: Callable[[ItemRecorder], ItemParts]

@@ -21,7 +21,7 @@ from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import join_names
 from pyplay.run.console import Console
 from pyplay.scheduler.context import Observer
-from pyplay.state.calls.direct_calls import OpenPlay, base_directory, on_recorded_way
+from pyplay.state.calls.direct_calls import OpenPlay, base_directory, copy_with_last_cluster
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
@@ -68,7 +68,7 @@ class RemovalWorkers:
     ) -> None:
         names = {name for batch in batches for name in batch.names}
         (self.play,) = project.loader.load_text(_EMPTY_PLAY, AD_HOC, basedir=base_directory(remover.project))
-        self.project, self.machines = on_recorded_way(project, remover.ledger, names)
+        self.project, self.machines = copy_with_last_cluster(project, remover.ledger, names)
         self.guard = cast("LoginGuard", remover.guard)  # every operation that changes hosts has one
         self._mode = mode
         self.lacks_variables = False

@@ -21,13 +21,13 @@ def read_states(remover: Remover, claims: Mapping[Key, Claim]) -> dict[Key, Attr
         return {}
     from pyplay.state.calls.direct_calls import call_hosts  # noqa: PLC0415  # these load the workers' code
     from pyplay.state.inspection.machine_state import MachineState  # noqa: PLC0415
-    from pyplay.state.inspection.state_reader import Baseline, Request, StateReader  # noqa: PLC0415
+    from pyplay.state.inspection.state_reader import ComparedWith, Request, StateReader  # noqa: PLC0415
 
     requests: defaultdict[str, list[Request]] = defaultdict(list)
     for key, claim in claims.items():
         requests[claim.machine or claim.host].append(Request(LedgerEntry(key=key, claims=(claim,)), claim))
     ledger = remover.ledger
-    readers = {machine: StateReader(ledger, machine, Baseline.INTENTS, own) for machine, own in requests.items()}
+    readers = {machine: StateReader(ledger, machine, ComparedWith.INTENTS, own) for machine, own in requests.items()}
     guard = remover.guard if remover.undoes_lockout else None
     answers = call_hosts(remover.project, ledger, readers, guard=guard).values()
     return {key: state for each in answers if isinstance(each, MachineState) for key, state in each.observed.items()}

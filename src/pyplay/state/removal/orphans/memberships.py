@@ -4,7 +4,7 @@ For example, `user: {name: ann, groups: [docker, sudo], append: true}` loses `su
 under `append`, and ann is no orphan, so neither the task nor an ordinary removal would end that membership.
 
 A group is revoked only if pyplay has added it, and with the same evidence as any other removal of a prune. Any other
-membership that tasks have stopped declaring is access that the prune leaves, until `--prune-existing` has its key.
+membership that tasks have stopped declaring stays and is reported, unless `--prune-existing` names it.
 
 Each claim on the user lists the groups that its task declared.
 """
@@ -61,16 +61,16 @@ def with_revocations(
         if is_protected or not (claims and (added or declared_groups(entry))):
             continue
         is_removed = orphan is not None and orphan.disposition is Disposition.REMOVE
-        if is_removed or ((orphan or entry.ended) and grants_access(remover.ledger, entry)):
+        is_managed = not (orphan or entry.ended)
+        if is_removed or (not is_managed and grants_access(remover.ledger, entry)):
             continue  # the whole account is removed, or is reported
 
         planned = _planned_claims(remover, scope, entry)
         undeclared = _undeclared(scope, entry, planned)
         # A group that the user has named with `--prune-existing` is revoked even if pyplay has not added it.
         revoked = {each for each in undeclared if existing.has_key(LedgerEntry(key=membership_key(entry, each)))}
-        # Tasks still manage the account.
-        if not (orphan or entry.ended):
-            revoked |= _surely_undeclared(scope, entry, planned, added)
+        if is_managed:
+            revoked |= _safe_to_revoke(scope, entry, planned, added)
         elif orphan and orphan.changes:  # restoring the account takes it out of the groups that pyplay has added
             undeclared -= added
             if revoked:  # the revocation takes the place of that restoration
@@ -106,7 +106,7 @@ def _undeclared(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim])
     return declared - _possibly_declared((*planned, *lasting), declared)
 
 
-def _surely_undeclared(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim], groups: set[str]) -> set[str]:
+def _safe_to_revoke(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Claim], groups: set[str]) -> set[str]:
     """Return `groups` without those that a task declares, or may still declare."""
     groups = groups - _possibly_declared(planned, groups)
     if not groups:
@@ -163,7 +163,10 @@ def _conclusive_claims(
 
 
 def _possibly_declared(claims: Iterable[Claim], groups: set[str]) -> set[str]:
-    """Return those of `groups` that `claims` may declare. That is all of them if a task sets or ignores `groups`."""
+    """Return those of `groups` that `claims` may declare. A task without `append` declares all of them.
+
+    So does a task that has `groups` in `ignore_changes`.
+    """
     declared: set[str] = set()
     for claim in claims:
         if "groups" in claim.watched or {"groups", "all"}.intersection(claim.lifecycle.get("ignore_changes", ())):

@@ -71,14 +71,23 @@ def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Revision
     for goal in (*goals, *lost):
         if (goal.state or {}).get("type") != "directory":
             continue
-        changed = {each for record in goal.records for each in record.entry.claims[0].watched}
-        repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
-        options = {option for use in repeated for option, value in (use.step.arguments or {}).items() if value}
-        # A recursive change of owner or mode is reverted only if a `recurse` task of the revision sets all of it again.
-        is_set_again = bool(options) and options.issuperset(changed & {"owner", "group", "mode"})
-        was_recursive = any("recursive" in each for each in goal.undo_data)
-        if goal.has_lost_contents or (was_recursive and not is_set_again):
+        if goal.has_lost_contents or _keeps_recursive_change(goal, planned):
             yield Leftover(goal.claim, f"the contents of {_name_of(goal)}", "their earlier state was not recorded")
+
+
+def _keeps_recursive_change(goal: Goal, planned: RevisionPlan) -> bool:
+    """Whether a task with `recurse` changed owners or modes, and no such task of the revision sets them all again."""
+    if not any("recursive" in each for each in goal.undo_data):
+        return False
+    changed = {each for record in goal.records for each in record.entry.claims[0].watched}
+    repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
+    options = {option for use in repeated for option, value in (use.step.arguments or {}).items() if value}
+    return not (options and options.issuperset(changed & {"owner", "group", "mode"}))
+
+
+def _is_missing(key: Key, states: Mapping[Key, Attributes | None]) -> bool:
+    """Whether the resource was read and does not exist. One that could not be read is not in `states`."""
+    return key in states and states[key] is None
 
 
 def lost_data(goals: Iterable[Goal], remover: Remover) -> Iterator[Leftover]:
@@ -99,7 +108,10 @@ def missing_handlers(removals: Iterable[Removal]) -> Iterator[Leftover]:
 
 
 def unmet_settings(remover: Remover, settings: Sequence[Removal]) -> Iterator[Leftover]:
-    """Read the files that third-party modules have changed, and yield those `settings` that were not restored."""
+    """Read the files that third-party modules have changed, and yield those that were not restored.
+
+    Each of `settings` describes one such file, with the `former` state that the revision's task should give it.
+    """
     states = read_states(remover, {each.key: each.claim for each in settings})
     for each in settings:
         state, former = states.get(each.key), each.former
@@ -121,16 +133,17 @@ def created_files(
     first: dict[Key, ChangeRecord] = {}
     for record in records:
         first.setdefault(record.entry.key, record)
+    # A record has an `observation` if its file is no resource, but changed while a command or such a module ran.
     created = {key: record.entry for key, record in first.items() if record.observation and record.before is None}
     scopes = {key.scope for key in created}
     managed = {key for scope in scopes for key, entry in remover.ledger.entries(scope).items() if entry.claims}
     claims = {key: entry.claims[0] for key, entry in created.items() if key not in known and key not in managed}
     states = read_states(remover, claims)
-    remaining = {key for key in claims if states.get(key, {}) is not None}
+    remaining = {key for key in claims if not _is_missing(key, states)}
 
-    own = [record for record in records if record.observation and record.entry.run in rollbacks]
-    rewritten = {record.entry.key for record in own}
-    creating_tasks = {stable_task_of(record.entry.claims[0]) for record in own if record.before is None}
+    of_rollbacks = [record for record in records if record.observation and record.entry.run in rollbacks]
+    rewritten = {record.entry.key for record in of_rollbacks}
+    creating_tasks = {stable_task_of(record.entry.claims[0]) for record in of_rollbacks if record.before is None}
     groups: defaultdict[tuple[str, str, bool], list[Key]] = defaultdict(list)
     for key in sorted(remaining):
         if key._replace(identity=posixpath.dirname(key.identity)) not in remaining:  # a directory stands for its files
@@ -177,7 +190,7 @@ def unmet_goals(
         if not is_met:
             yield goal, _difference(goal, states)
         # The link is right, but the target that the revision makes is gone, as after a clean-up command.
-        elif goal.key in targets and states.get(targets[goal.key], {}) is None:
+        elif goal.key in targets and _is_missing(targets[goal.key], states):
             yield goal, "its target is missing"
 
 
@@ -215,7 +228,8 @@ def _reading_claim(goal: Goal, entries: Mapping[Key, LedgerEntry]) -> Claim:
 def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: RevisionPlan, run: str) -> bool:
     """Whether a resource whose state cannot be read was applied again with its earlier arguments."""
     earlier, entry = goal.earlier_claim, entries.get(goal.key)
-    last, is_archive = goal.records[-1], kind_of(goal.key.kind).saves_nothing
+    last = goal.records[-1]
+    is_archive = kind_of(goal.key.kind).saves_nothing  # or a synchronized tree; neither has undo data of its own
     if is_archive and all(record.is_removal for record in goal.records):
         return True  # a prune removes only its members, which have goals of their own
     if not planned.uses_of(goal) or goal.key in planned.held:
@@ -225,5 +239,6 @@ def _is_set_again(goal: Goal, entries: Mapping[Key, LedgerEntry], planned: Revis
         return True
     # An archive may have got other contents under its old name. Then only unpacking it again restores them.
     has_same_name = not last.is_removal and last.entry.claims[0].arguments == earlier.arguments
-    is_unpacked = entry.run == run or not (is_archive and has_same_name)
-    return is_unpacked and any(claim.arguments == earlier.arguments for claim in entry.claims)
+    if is_archive and has_same_name and entry.run != run:
+        return False
+    return any(claim.arguments == earlier.arguments for claim in entry.claims)
