@@ -187,8 +187,12 @@ def _existing_lines(document: OrphansDocument, host_names: HostNames, command: s
             has_advice = bool(removal.get("prune_existing"))  # whether `--prune-existing` would remove it
             by_owner[removal["declared_by"], has_advice].append((hosts, removal))
     for (owner, has_advice), remaining in sorted(by_owner.items(), key=lambda pair: pair[0]):
-        hosts = host_names.of(_hosts_in(remaining))
-        resources = join_names(_names_in(remaining), _MAX_EXISTING)
+        all_hosts, names = _hosts_in(remaining), _names_in(remaining)
+        hosts = host_names.of(all_hosts)
+        pairs = {(host, _name_of(removal)) for own_hosts, removal in remaining for host in own_hosts}
+        if len(pairs) < len(all_hosts) * len(names):  # not every host keeps every one of these resources
+            hosts = f"one or more of {hosts}"
+        resources = join_names(names, _MAX_EXISTING)
         note = "" if has_advice else "; needs its key"
         yield f"On {hosts}, not removed because it existed before the first apply: {resources} ({owner}{note})."
     if by_owner and "existing_command" in document:
