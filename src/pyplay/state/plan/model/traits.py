@@ -181,7 +181,7 @@ def interfering_task(task: Task, args: ModuleOptions, forecast: Forecast) -> str
     """
     traits = traits_of(task.resolved_action)
     if not traits.name:  # a third-party module may read anything
-        return forecast.first
+        return forecast.first_writer
     # What the module reads although no option names it: `getent` reads the kind "user" and the tree /etc/.
     kinds = [name for name in traits.inspects if not name.startswith("/")]
     trees = [name for name in traits.inspects if name.startswith("/")]
