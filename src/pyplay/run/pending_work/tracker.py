@@ -77,7 +77,7 @@ class PendingTracker(ForwardingObserver):
     def __init__(self, observer: Observer, store: PendingStore | None, warn: Callable[[Diagnostic], None]) -> None:
         super().__init__(observer)
         self.passed_by: set[str] = set()
-        self._store = store
+        self._writable_store = store
         self._warn = warn
         self._hosts: defaultdict[str, _HostHandlers] = defaultdict(_HostHandlers)
         self._run_once_hosts: dict[int, Sequence[str]] = {}  # by the id of a `run_once` task
@@ -108,8 +108,8 @@ class PendingTracker(ForwardingObserver):
         """Store and carry over `handlers`."""
         for work in handlers:
             self.carry_over(host, [work])
-            if self._store is not None:
-                self._store.add(host, work)
+            if self._writable_store is not None:
+                self._writable_store.add(host, work)
 
     def add_for_prune(self, host: str, handlers: Mapping[str, PendingWork], changed_results: Iterable[str]) -> None:
         """Add the `handlers` of a prune in the host's batch, by key. They see the `changed_results` as changed."""
@@ -124,8 +124,8 @@ class PendingTracker(ForwardingObserver):
             work = work._replace(play=cause.play, removed=cause.removed)
             self._hosts[host].left_over.add(work.key)
         self._set(host, work.key, work)
-        if self._store is not None:
-            self._store.add(host, work)
+        if self._writable_store is not None:
+            self._writable_store.add(host, work)
 
     def complete(self, host: str, handler: Task) -> None:
         """Record that `handler` has run for `host`."""
@@ -133,14 +133,14 @@ class PendingTracker(ForwardingObserver):
         state.unnotified.pop(key, None)
         state.left_over.discard(key)
         self._set(host, key, None)
-        if self._store is not None:
-            self._store.complete(host, handler)
+        if self._writable_store is not None:
+            self._writable_store.complete(host, handler)
 
     def _withdraw(self, host: str, work: PendingWork) -> None:
         """Stop tracking a handler that has not run."""
         self._set(host, work.key, None)
-        if self._store is not None:
-            self._store.withdraw(host, work)
+        if self._writable_store is not None:
+            self._writable_store.withdraw(host, work)
 
     def _set(self, host: str, key: str, work: PendingWork | None) -> None:
         """Set or remove one pending handler. Every change passes through here."""
@@ -167,8 +167,8 @@ class PendingTracker(ForwardingObserver):
 
     def save(self) -> None:
         """Write the changes that the store has buffered."""
-        if self._store is not None:
-            self._store.save()
+        if self._writable_store is not None:
+            self._writable_store.save()
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Remember the play's last flush, at which all remaining handlers of earlier runs are notified."""

@@ -67,7 +67,7 @@ if TYPE_CHECKING:
 class PendingWorkTracker(PendingTracker):
     """Tracks the pending work of an apply. Without a `recording`, it keeps only handlers, as a regular run does."""
 
-    _store: PendingStore  # an apply always has one
+    _writable_store: PendingStore  # an apply always has one
 
     def __init__(
         self,
@@ -107,16 +107,16 @@ class PendingWorkTracker(PendingTracker):
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Take over the handlers that earlier runs left pending for `hosts`, and tell the store the playbook's name."""
         for host in hosts:
-            self._store.adopt(host, self._unadopted.pop(host, ()))
+            self._writable_store.adopt(host, self._unadopted.pop(host, ()))
         self.save()
-        self._store.playbook = playbook_name(self._project, self._playbook_of[play.id])
+        self._writable_store.playbook = playbook_name(self._project, self._playbook_of[play.id])
         super().play_began(play, hosts)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Count `task` as cut off until it answers, so that even a crash leaves that on record."""
         if irreversible_on := self._irreversible_on.get(stable_address(task.address)):
             for host in irreversible_on.intersection(host for each in rounds for host in each.hosts):
-                self._store.add(host, cut_off_work(task.address, self._name_of(task)))
+                self._writable_store.add(host, cut_off_work(task.address, self._name_of(task)))
         return super().rounds(iterator, task, rounds)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
@@ -145,11 +145,11 @@ class PendingWorkTracker(PendingTracker):
             # A host that was `passed_by` has left a play early, as through `end_host`, so it has not run every task.
             complete = [host for host in finished if host not in self.passed_by]
             for host in complete:
-                for work in self._store.other_work(host):
+                for work in self._writable_store.other_work(host):
                     if work.kind is not PendingKind.UNIT:
-                        self._store.discard(host, work)
-            discard_ended_units(self._project, self._recording.ledger, self._store, complete)
-            self._store.log_other_work(self._plan.hosts)
+                        self._writable_store.discard(host, work)
+            discard_ended_units(self._project, self._recording.ledger, self._writable_store, complete)
+            self._writable_store.log_other_work(self._plan.hosts)
         self.drop_handlers(host for host in finished if host not in keeping_handlers)
         self.save()
 
@@ -161,9 +161,9 @@ class PendingWorkTracker(PendingTracker):
         if host in self._irreversible_on.get(stable_address(task.address), ()):
             work = cut_off_work(task.address, self._name_of(task))
             if has_run:
-                self._store.discard(host, work)
+                self._writable_store.discard(host, work)
             else:  # `withdraw` keeps the work if an earlier run left it, since the task has still not run
-                self._store.withdraw(host, work)
+                self._writable_store.withdraw(host, work)
 
     def _follow_changes(self, recording: Recording, task: Task, result: TaskResult) -> None:
         """Record a load if `task` acts on changes in the variables that it read. Then note the variables it sets."""
@@ -193,7 +193,7 @@ class PendingWorkTracker(PendingTracker):
         loads = [load_work(task.address, step.key, self._name_of(task)) for step in changed]
         if key in self._needed_load_before:
             for work in loads:
-                self._store.add(result.host, work)
+                self._writable_store.add(result.host, work)
         loads += self._planned_loads.get((result.host, key), ())
         return {key: loads} if loads else {}
 
@@ -205,9 +205,9 @@ class PendingWorkTracker(PendingTracker):
         has_failed = (result.failed or result.unreachable) and not result.ignored
         for work in chain.from_iterable(changes.values()):
             if has_failed or result.includes:  # the included tasks are still to come
-                self._store.add(result.host, work)
+                self._writable_store.add(result.host, work)
             else:
-                self._store.discard(result.host, work)
+                self._writable_store.discard(result.host, work)
 
 
 def _hides_change(task: Task, result: TaskResult) -> bool:
