@@ -1,5 +1,6 @@
 """An undo that has nothing to revert fails, and names the last run that has changes."""
 
+import json
 import re
 
 import pytest
@@ -60,3 +61,21 @@ def test_an_undo_succeeds_if_the_changes_are_reverted_already(site):
     site.write({"b.conf": "good"})
     limits = ("a", "a", "b", "all")
     assert [site(*UNDO, run, "--limit", limit).code for limit in limits] == [0, 0, 0, 0]
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("task", "code"),
+    [
+        pytest.param({"command": "touch made", "args": {"creates": "made"}}, 0, id="creates"),
+        pytest.param({"shell": "rm absent", "args": {"removes": "absent"}}, 0, id="removes"),
+        pytest.param({"command": "touch made"}, 2, id="it runs"),
+        pytest.param({"command": "false", "ignore_errors": True}, 2, id="it fails"),
+    ],
+)
+def test_only_a_command_that_has_run_makes_an_undo_incomplete(site, task, code):
+    site.write({"site.yml": SITE.replace("- {name: Refresh,", f"- {json.dumps(task)}\n        - {{name: Refresh,")})
+    apply(site, "good", "--skip-tags", "refresh")
+    apply(site, "bad", "--skip-tags", "refresh")
+    done = site(*UNDO, "last")
+    assert (done.code, (site.root / "a.conf").read_text()) == (code, "good"), done

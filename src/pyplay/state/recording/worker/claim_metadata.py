@@ -89,10 +89,12 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
         has_unknown_effects = any(each.opaque and each.id.kind == "path" for each in changed)
         return {"may_write": True} if has_unknown_effects else {}
     # No resource has changed. The item has still acted if a module says so, or if a command or a writing request ran.
+    # `changed_when` or a failure hides whether a command ran. Otherwise an unchanged one did not, as with `creates`.
+    may_have_run = "rc" in result and (task.changed_when or result.get("failed"))
     has_acted = (
         any(call.changed for call in calls)
         or (result.get("changed") and not task.changed_when)
-        or (action.runs_command and not calls and "rc" in result)
+        or (action.runs_command and not calls and may_have_run)
         or (action.name == "uri" and "status" in result and not is_harmless(task, args))
     )
     if not has_acted or leaves_nothing(task, args, item.context.settings):
