@@ -132,8 +132,9 @@ class UndoBatches:
             if self._drains and play:
                 yield from _section_lines(name, *self._handlers.runs.preparation.sections[address])
             elif not self._drains and (play is None or play.pre_tasks or play.post_tasks):
+                doubt = ", if it has any" if play is None else ""  # only --run-handlers loads the playbook
                 yield (
-                    f"Warning: the rolling play '{name}' is undone without its pre_tasks and post_tasks, "
+                    f"Warning: the rolling play '{name}' is undone without its pre_tasks and post_tasks{doubt}, "
                     f"such as a drain or a health check. To run them around each batch, add {PRE_POST_OPTION}."
                 )
         if self._maybe_drained and not self._drains:
