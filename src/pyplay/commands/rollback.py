@@ -23,10 +23,11 @@ from pyplay.commands.plan_and_apply import ApplyRequest, Rollback, plan_and_appl
 from pyplay.commands.rollback_logins import LOGIN_OPTIONS, LOGIN_SETTINGS, Logins, Today
 from pyplay.commands.rollback_subject import find_subject, no_revision
 from pyplay.commands.rollback_vaults import with_todays_vaults
+from pyplay.history.origin import playbook_identity
 from pyplay.language.inventory.patterns import HostNames, select_names
 from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
-from pyplay.ledger.moves import apply_moves
+from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.revisions import load_revision
 from pyplay.ledger.store.sql import connect
 from pyplay.report.shown import join_names, one_line
@@ -35,6 +36,7 @@ from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.passwords import vault_secrets
 from pyplay.run.project import Project
 from pyplay.run.request import RunRequest
+from pyplay.run.stack_names import renamed_playbooks
 from pyplay.state.plan.file.overrides import absolute_options, request_of
 from pyplay.state.plan.model.snapshot import STAT
 from pyplay.state.plan.render.approval import check_can_ask
@@ -48,6 +50,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Mapping, Sequence
 
     from pyplay.base.config.settings import Settings
+    from pyplay.history.rows import Playbook
     from pyplay.ledger.kinds.run import RunRecord
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
@@ -197,6 +200,8 @@ class _Command:
 
             def watch(project: Project, console: Console) -> None:
                 project.restored = owner, run.commit
+                if request.stack and not revision.options.get("stack"):  # the stack was renamed since
+                    project.present_names = _present_names(project, request.stack)
                 today.adapt(project)
                 history.watch(project, console, "plan" if how.is_preview else "apply", ("rollback", run.name))
 
@@ -236,6 +241,14 @@ def _new_names(ledger: Ledger, run: RunRecord) -> dict[str, str]:
     """Return today's name of each host that has been renamed since `run`."""
     moves = moves_since(ledger, run.name)
     return {move.old: apply_moves(move.old, "host", moves) for move in moves if move.kind == "host"}
+
+
+def _present_names(project: Project, stack: str) -> dict[Playbook, Playbook]:
+    """Return what the status calls each playbook of `project`, now that their default stack is called `stack`."""
+    playbooks = project.request.playbooks
+    move = Move("stack", default_stack(project.settings, playbooks), stack)
+    unchanged = {name: name for name in map(playbook_identity, playbooks)}
+    return unchanged | dict(renamed_playbooks(project, move))
 
 
 def revision_of(ledger: Ledger, run: RunRecord) -> Revision:

@@ -83,6 +83,8 @@ class Project:
         self.playbooks: Sequence[tuple[str, Sequence[Play]]] = ()  # set by the command that is to run them
         # In a rollback: the revision's project, unless that is the one around its files, and its git commit.
         self.restored: tuple[str | None, str] | None = None
+        # In a rollback to before a stack was renamed: what the status now calls each playbook of the revision.
+        self.present_names: dict[tuple[str, str], tuple[str, str]] = {}
         self.adapt_inventory: Callable[[Inventory], None] = lambda _: None  # a rollback brings it up to date
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append

@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 def playbook_name(project: Project, path: str) -> Playbook:
     """Return the name of the playbook at `path`. With `--stack`, one playbook serves several deployments."""
     identity, stack = playbook_identity(path), project.request.stack
-    if project.restored and project.restored[0]:
+    if identity in project.present_names:
+        identity, stack = project.present_names[identity], None
+    if project.restored and project.restored[0] and identity[0]:
         identity = project.restored[0], identity[1]
     return ("", stack) if stack and stack != identity[1] else identity
 

@@ -412,6 +412,18 @@ def test_revisions_survive_a_backup_and_renamings(site):
     assert site.files == everywhere("one")
 
 
+def test_the_status_has_a_rollback_under_the_new_name_of_its_playbook(site):
+    good = site.apply("one")
+    site.apply("two")
+    (site.run.root / "site.yml").rename(site.run.root / "main.yml")
+    assert site.run("ledger", "mv", "stack:site.yml", "stack:main.yml").code == 0
+    site.rollback()
+    rows = json.loads(site.run("status", "--json").out)["rows"]
+    assert [(row["host"], row["playbook"], row["rolled_back_to"]) for row in rows] == [
+        (host, "main.yml", good) for host in "abc"
+    ]
+
+
 def test_a_renamed_play_and_renamed_tasks_are_not_reported_as_remaining(site):
     site.apply("one")
     renamed = SITE.replace("- hosts: all", "- name: Site\n      hosts: all").replace("name: Configure", "name: Set up")
