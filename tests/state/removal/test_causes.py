@@ -55,6 +55,7 @@ def test_a_variable_is_named_only_if_it_alone_can_be_the_reason(pyplay):
         tasks = [
             *map(looped, ("edited", "moved", "deleted", "given")),
             looped("private", "{{ edited }}", no_log=True),
+            looped("{{ one }}-named", "{{ edited }}"),
             looped("two", "{{ edited + moved }}"),
             looped("inline", ["{{ one }}", *literal]),
             looped("rewritten", f"{{{{ same[:{limit}] }}}}"),
@@ -71,7 +72,7 @@ def test_a_variable_is_named_only_if_it_alone_can_be_the_reason(pyplay):
     project({"edited": ["a"], "moved": both, "given": both, "flag": False, "prefix": "new"}, [], 1)
     pyplay.write({"host_vars/a.yml": "moved: [a, c]"})
     assert causes(pyplay, "-ia,", "-e{given: [a]}") == {
-        **dict.fromkeys(["edited-b", "private-b"], "no longer declared by `edited` in group_vars/all.yml"),
+        **dict.fromkeys(["edited-b", "private-b", "a-named-b"], "no longer declared by `edited` in group_vars/all.yml"),
         **dict.fromkeys(["flag", "inner"], "no longer declared by `flag` in group_vars/all.yml"),
         **{f"{name}-b": f"no longer declared by the task '{name}'" for name in ("two", "inline", "rewritten")},
         "moved-b": "the variable `moved` now comes from host_vars/a.yml",

@@ -60,13 +60,15 @@ class TaskReads(NamedTuple):
     Attributes:
         deciding: The reads that may be why the task omits a resource: `sites`, `conf_dir`, and `manage_sites` if
             it is false.
-        guards: Those of them that a false condition has made, and `read_log.LOOP_ITEM` if it has read the item.
+        item_names: The deciding reads that only name the resources of a loop, and drop none of its items: `conf_dir`.
+        guards: The deciding reads that a false condition has made, and `read_log.LOOP_ITEM` if it read the item.
         options: The reads of the other options that may go into the name of a resource: `flavor`.
         conditions: The reads of all its conditions, each with the digest of the condition.
         false_conditions: The digests of the conditions that were false, for the task or for an item.
     """
 
     deciding: frozenset[Read] = frozenset()
+    item_names: frozenset[Read] = frozenset()
     guards: frozenset[Read] = frozenset()
     options: frozenset[Read] = frozenset()
     conditions: frozenset[tuple[str, Read]] = frozenset()

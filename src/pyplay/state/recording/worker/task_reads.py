@@ -137,7 +137,8 @@ class _LoggedTask(ReadLog):
             elif not is_skipped_whole:
                 by_field[self._field_of(part)] |= reads
         return TaskReads(
-            deciding=frozenset(by_field["deciding"]),
+            deciding=frozenset(by_field["deciding"] | by_field["item_names"]),
+            item_names=frozenset(by_field["item_names"] - by_field["deciding"]),
             guards=frozenset(by_field["guards"]),
             options=frozenset(by_field["options"]),
             conditions=frozenset(conditions),
@@ -158,7 +159,7 @@ class _LoggedTask(ReadLog):
         _, option = part
         # The name of an archive or patch goes into its identity.
         if option in _NAMING_OPTIONS or (option == "src" and traits.name in ("unarchive", "patch", "synchronize")):
-            return "deciding"
+            return "deciding" if self._task.loop is None else "item_names"
         return "" if option in _CONTENT_OPTIONS else "options"
 
     def _loaded_files(self, result: TaskResult) -> Iterator[Read]:

@@ -176,8 +176,9 @@ def _roles_in(addresses: Iterable[str]) -> set[str]:
 
 def _only_variable(evaluation: Evaluation) -> Read | None:
     """Return the read of the user's variable that has decided which resources a task has, if nothing else has."""
+    deciding = evaluation.reads.deciding - evaluation.reads.item_names
     # A group's variable is logged twice, once with its group and once with its file. Count only the second.
-    reads = (read for read in evaluation.reads.deciding if not read.source.startswith(read_log.OF_GROUP))
+    reads = (read for read in deciding if not read.source.startswith(read_log.OF_GROUP))
     match [read for read in reads if read.name not in CONSTANTS]:
         case [read] if read.kind == read_log.VARIABLE and read.source not in (read_log.FACT, read_log.MAGIC):
             is_parameter = any(read.name in parameters for parameters in evaluation.task.include_params)
