@@ -43,7 +43,12 @@ _REVERSED = "a later command in the playbook modified this resource, but the res
 
 
 class Replayer:
-    """Corrects `answer`, which has the attributes of the `entries`, according to what their tasks would repair."""
+    """Corrects `answer`, the attributes that the host has for `entries`, according to what their tasks would repair.
+
+    A method reports its result by editing `answer`. Setting `answer.observed` to an entry's own attributes means "no
+    drift". `answer.unmet` says what a task would change, and `answer.unprobed` why a resource could not be compared.
+    In all methods, `deciding` is the claim of the last task that manages the resource.
+    """
 
     def __init__(
         self, ledger: Ledger, entries: Mapping[Key, LedgerEntry], prober: Prober, answer: MachineState
@@ -54,11 +59,7 @@ class Replayer:
         self._answer = answer
 
     async def check(self, entry: LedgerEntry, deciding: Claim) -> None:
-        """Correct `answer` for `entry`, whose last task has the claim `deciding`.
-
-        Setting `answer.observed` to the entry's own attributes means "no drift". `answer.unmet` says what a task would
-        change, and `answer.unprobed` why the resource could not be compared.
-        """
+        """Correct `answer` for `entry`, which has no reading."""
         answer = self._answer
         key = entry.key
         # If one task removes lines that another adds again, their presence is not drift.
@@ -99,6 +100,7 @@ class Replayer:
         is_as_task_left_it = expected_state(entry) == entry.attributes
         if key not in answer.observed or key in answer.trees or not is_as_task_left_it:
             return
+        # Only a line, or a resource that was read by repeating its call, can show more than the task sets.
         if not (key.kind == "part" or self._prober.has_probed(deciding)):
             return
         drifted = drifted_attributes(entry, own_attributes(answer.observed[key]))
@@ -113,31 +115,37 @@ class Replayer:
         probe = await self._prober.probe(deciding)
         return not isinstance(probe, NotProbed) and entry.key.id in probe and not probe[entry.key.id].changes
 
+    async def _differences_from_tasks(self, entry: LedgerEntry, deciding: Claim) -> set[Difference]:
+        """Return what the tasks of `entry` would change, and how its attributes differ from the recorded ones."""
+        key = entry.key
+        prober = self._prober
+        calls = [(claim, self._ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
+        differences: set[Difference] = set()
+        for claim, _ in calls_to_repeat(entry, calls, deciding):
+            differences.update(await prober.differences(claim))
+        found = own_attributes(self._answer.observed.get(key, entry.attributes))
+        names = set(drifted_attributes(entry, found))
+        if differences and kind_of(key.kind).is_tree:
+            names -= {EXISTS, "content", "modified"}  # these only sum up the files that `differences` names
+        # A changed line counts as a difference of its whole file, because that is how a later task reports it.
+        if names and kind_of(key.kind).is_part and key.id.file.startswith("/"):
+            file = ResourceId("path", key.id.file)
+            resource = (await prober.read(deciding, file, {})).resources.get(file)
+            differences.add(Difference.of(key.id.file, CONTENT, resource.after if resource else None))
+            names &= set(kind_of(key.kind).in_kernel)  # not in the file, such as the live value of a sysctl
+        differences.update(_own_difference(key, name, found) for name in names)
+        return differences
+
     async def _compare_override(self, entry: LedgerEntry, deciding: Claim) -> None:
         """Compare how the resource differs from its tasks with `entry.override`, the differences that are not drift.
 
         If they are the same, the resource counts as unchanged. Otherwise, with an `override`, it has drifted.
         """
         key = entry.key
-        prober = self._prober
         answer = self._answer
-        calls = [(claim, self._ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
-        differences: set[Difference] = set()
-        for claim, _ in calls_to_repeat(entry, calls, deciding):
-            differences.update(await prober.differences(claim))
-        found = own_attributes(answer.observed.get(key, entry.attributes))
-        names = set(drifted_attributes(entry, found))
-        if differences and kind_of(key.kind).is_tree:
-            names -= {EXISTS, "content", "modified"}  # these only sum up its files
-        if names and kind_of(key.kind).is_part and key.id.file.startswith("/"):  # a later task reports the whole file
-            file = ResourceId("path", key.id.file)
-            resource = (await prober.read(deciding, file, {})).resources.get(file)
-            differences.add(Difference.of(key.id.file, CONTENT, resource.after if resource else None))
-            names &= set(kind_of(key.kind).in_kernel)
-        differences.update(_own_difference(key, name, found) for name in names)
-        answer.differences[key] = differences
+        differences = answer.differences[key] = await self._differences_from_tasks(entry, deciding)
         override = Override(entry.override, self._ledger.codec)
-        # No difference is new, and none that must remain has vanished.
+        # Every difference is recorded, and those that a command made on purpose are all still there (`is_intact`).
         is_as_left = all(map(override.has, differences)) and override.is_intact(differences)
         if is_as_left and differences:
             answer.observed[key] = entry.attributes
@@ -163,14 +171,16 @@ class Replayer:
                 answer.observed[key] = entry.attributes
             return
 
-        # The attributes are as they were applied, but a task may still find something to repair.
+        # The attributes are as they were applied, but a task may still find something to repair. Since the
+        # attributes were compared, a call that cannot be repeated does not make the check incomplete (`missed=False`).
         if conflict := conflict_of_stacks(entry, self._ledger.arguments):
             answer.unprobed[key] = NotProbed(conflict, missed=False)
         for claim, args in calls_to_repeat(entry, calls, deciding):
             probe = await prober.probe(claim)
             if isinstance(probe, NotProbed):
-                answer.unprobed[key] = probe._replace(missed=False)  # its attributes have been compared
+                answer.unprobed[key] = probe._replace(missed=False)
                 continue
+            # A later task may override a change of attributes. It counts only for the last task, or with new content.
             rewrites = any(each.aspect == CONTENT for each in await prober.differences(claim))
             if repair := repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding or rewrites):
                 if may_change_without_drift(claim, args):

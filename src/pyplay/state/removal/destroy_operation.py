@@ -93,7 +93,10 @@ def open_destroy(
     existing = ExistingResources(ledger, request.prune_existing)
 
     def is_ending(shared: Collection[Key], entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether `claim` ends. An undecryptable one stays, and so does `prevent_destroy` on a `shared` resource."""
+        """Whether the destroy ends `claim`. `shared` has the resources that another stack declares, too.
+
+        A claim stays if it cannot be decrypted, or if it has `prevent_destroy` (`RULE`) and its resource is shared.
+        """
         is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
         return claim.stack == stack and selection.has(entry, claim) and remover.hosts.covers(claim) and not is_protected
 
@@ -104,6 +107,7 @@ def open_destroy(
         return (claim.stack == stack and existing.has(entry)) or remover.rules.may_remove_data(stack, entry, claim)
 
     def apply_options(removal: Removal) -> Removal:
+        """Return `removal` as `--force` and `--prune-existing` change it, with advice on the latter option."""
         if request.force_removal:
             removal = selection.with_force(removal)
         removal = existing.applied_to(removal)
@@ -121,7 +125,6 @@ def open_destroy(
         depends_on = task_dependencies(project) if scopes else []
         for entries in map(ledger.entries, covered):
             claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
-            # The resources that another stack declares, too.
             shared = {key for key, claim in claims if claim.stack != stack and claim.present}
             ends = partial(is_ending, shared)
             candidates = reopened(entries.values(), is_requested)
@@ -240,8 +243,8 @@ class DestroyOperation:
         remover.guard = guard
         handlers = RemovalHandlers(remover, stack, playbooks=())
         hosts = {removal.claim.host for removal in removals}
-        # A destroy runs handlers only to fix a lockout, as a restart of sshd may. If the guard may undo the lockout
-        # instead of only warning, they do not run, since their work could not be undone.
+        # A destroy runs handlers only if it has broken pyplay's login, which a restart of sshd may fix. That needs a
+        # guard that only warns. Any other guard may undo the removals instead, and could not undo a handler's work.
         fixes_lockouts = guard.choice == WARN
         handlers.keeps_pending = bool(request.only)
         adds_handlers = fixes_lockouts and not request.only  # with `--only`, the removals have them already

@@ -71,10 +71,12 @@ class Approvals:
     def may_be_caused_by_playbook(self, host: str, step: Step) -> bool:
         """Whether a difference at `step` may be caused by an earlier task of this apply, and so is no contradiction.
 
-        That needs an earlier task whose effects the plan could not predict, such as a command that counts as no change,
-        or work on another host. Also, what the step has found must have been unchanged when the apply began. A
-        `guessed` step follows such a command, and the check before the first task covers its resources. For any other
-        step, and for one that has only a module's result (`rests_on_answer`), `confirm` must have been called.
+        The step must follow work whose effects the plan could not predict, and must still have matched the plan when
+        the apply began. There are two ways to know that:
+
+        - The step is `guessed`: it follows a command that counts as no change. The check before the first task has
+          compared its resources. That proves nothing for a step that has only a module's result (`rests_on_answer`).
+        - That check has called `confirm` for the step, as it does for one that follows work on another host.
         """
         return (step.guessed and not step.rests_on_answer) or self.is_confirmed(host, step)
 
@@ -84,7 +86,10 @@ class Approvals:
         return any(each.scope == step.scope and _may_change_facts(each) for each in earlier)
 
     def awaits(self, host: str, attempt: Attempt | None) -> bool:
-        """Whether the retried block of `attempt` has an undecided step, so that what the block reads may change."""
+        """Whether a retried block waits for something, so that what it reads is expected to change.
+
+        `attempt` is a try of that block, or None for a task outside one. The block waits if it has an undecided step.
+        """
         if attempt is None:
             return False
         steps = self.host(host).steps

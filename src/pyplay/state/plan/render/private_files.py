@@ -28,7 +28,7 @@ _Path = tuple[str, str]  # its scope and its name
 
 
 def private_steps(plan: Plan) -> set[int]:
-    """Return the identities of the steps that write a private file on any of their hosts."""
+    """Return the `id()` of each of the steps that write a private file on any of their hosts."""
     private: set[int] = set()
     distinct_steps = {tuple(map(id, host.steps)): host.steps for host in plan.hosts.values()}
     for steps in distinct_steps.values():
@@ -71,7 +71,7 @@ def _writes_private_file(step: Step, restricted: Collection[_Path], uncreated: C
     args = step.arguments or step.shown.arguments or {}
     if not step.shown.readable_files:  # the host has not been asked, or the task has no file
         traits = traits_of(step.action.removeprefix(HANDED_OVER_PREFIX))  # the prefix marks a task for ansible-core
-        if traits.name:
+        if traits.name:  # the module is built in
             return traits.whole_file or traits.edits_file or traits.name == "cron"
         return ("dest" in args or "path" in args) and not step.on_device
     if not all(step.shown.readable_files.values()):
@@ -80,7 +80,8 @@ def _writes_private_file(step: Step, restricted: Collection[_Path], uncreated: C
         return False
     files = map(PurePosixPath, step.shown.readable_files)
     paths = [(step.scope, str(path)) for file in files for path in (file, *file.parents)]
-    # Whatever creates the directory may also create the file, and that keeps its mode unless the task sets one.
+    # A package or command that creates an `uncreated` directory may also create the file, with a private mode such as
+    # 0600. The file keeps that mode, unless the task's own `mode` makes it world-readable.
     sets_public_mode = keeps_readable(args.get("mode"), 0o600)
     return any(path in restricted or (path in uncreated and not sets_public_mode) for path in paths)
 

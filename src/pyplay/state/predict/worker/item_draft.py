@@ -40,7 +40,7 @@ class ItemDraft:
     Attributes:
         step: The item's step in the plan. A skipped item has none, and neither has a `debug` of known values.
         answer: What the action has returned, if it was called.
-        cause: The name of an earlier task that may make that answer wrong, or "".
+        cause: The name of an earlier task that may make `answer` wrong, or "".
         unknown_variables: The variables that the item sets to values that only the apply will know.
     """
 
@@ -93,7 +93,7 @@ class ItemDraft:
         if traits.is_temporary(self.item.task, args) and self.probe.temporary_paths.may_lead_out(args):
             return False
         task = self.item.task
-        if is_declared(task, self.item.context.settings):
+        if is_declared(task, self.item.context.settings):  # the setting `read_only_tasks` names the task
             return True
         # `changed_when: false` does not hide a removal, except in check mode or of a temporary path.
         if may_destroy(args) and traits.never_changed(task) and not traits.is_read(task):
@@ -148,7 +148,8 @@ class ItemDraft:
         """Set each of the variables `names` to `unknown`, as if the task had returned them as facts."""
         if names:
             item = self.item
-            # Each keeps its old value, because `expectation` evaluates the item's `when` again, which may read it.
+            # Each variable gets its old value as its present value. The module `expectation` evaluates the item's
+            # `when` a second time, and that condition may read the variable.
             facts = {name: unknown.derived(defined=unknown.defined, present=value_before(item, name)) for name in names}
             self.unknown_variables.update(facts)
             # Later tasks read the store, and the later items of this loop read the overlay.

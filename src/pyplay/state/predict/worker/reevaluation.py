@@ -93,32 +93,41 @@ class Reevaluation:
         return outcomes
 
     def _from_probe(self) -> Preview | None:
-        """Return a preview from the item's own probe, or None if present values or a real run would tell more."""
+        """Return a preview from the check-mode run that planned the item, or None if it must be evaluated again."""
         step = self._step
         answer = self._answer
-        forecast = self._probe.forecast
         if answer is None or step.is_uncertain or step.harmless:
             return None
         if step.verdict is Verdict.READ:
-            read = (each for call in self._probe.recorder.calls for each in call.resources)  # with links resolved
-            is_outdated = (
-                is_read_outdated(self._task, self._item.arguments or {}, forecast)
-                or any(map(forecast.expected.may_affect, read))
-                or may_appear(answer, forecast)
-            )
-            return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-        expected_work = self._probe.expected_work
+            return Preview(answer, changes=False, is_outdated=self._is_answer_outdated(answer), only_reads=True)
         # The probe has found nothing to do, and no expected change of an earlier item is known to alter that.
-        if step.verdict is Verdict.NONE and not expected_work.changes:
+        if step.verdict is Verdict.NONE and not self._probe.expected_work.changes:
             if self._may_get_work():
                 return Preview(answer, is_outdated=True)
             return Preview(answer, changes=False)
+        return self._preview_of_work(answer)
+
+    def _is_answer_outdated(self, answer: Result) -> bool:
+        """Whether an expected change of an earlier task may make the `answer` of a reading task wrong."""
+        forecast = self._probe.forecast
+        read = (each for call in self._probe.recorder.calls for each in call.resources)  # with links resolved
+        return (
+            is_read_outdated(self._task, self._item.arguments or {}, forecast)
+            or any(map(forecast.expected.may_affect, read))
+            or may_appear(answer, forecast)
+        )
+
+    def _preview_of_work(self, answer: Result) -> Preview | None:
+        """Like `_from_probe`, for an item that has something to do, either now or after the earlier tasks."""
+        step = self._step
+        expected_work = self._probe.expected_work
+        # The probe wrote a placeholder for unknown text, so it found a change. The real text may equal the file's.
         if self._probe.unknown_content is not None and not (step.replacement or step.recreated):
-            return None  # it was probed with a placeholder text, and the real one may be what the file has
-        if answer.get("skipped"):  # it has no check mode
+            return None
+        if answer.get("skipped"):  # the module has no check mode
             is_command = traits_of(step.action).runs_command
             return Preview(changes=True if is_command else None)
-        # Earlier items change its resources first, so the item will do something else than the probe has reported.
+        # Earlier items change the `revised` resources first, so the probe's report on those resources is outdated.
         if expected_work.revised and step.verdict is not Verdict.ACTION and not step.replacement:
             changes = restarts(self._item.arguments or {}) or expected_work.changes
             return Preview(None if answer.get("failed") else answer, changes, expected_work.revised, is_outdated=True)
@@ -150,10 +159,10 @@ class Reevaluation:
         unknown = unknown_in(self._item.item_vars)
         if position == WHOLE_TASK:
             return list(evaluate_loop(self._task, templar).variables())
-        # The item is known, or has a present value. Otherwise the loop is evaluated again with present values.
-        if unknown is None or unknown.present is not None:
+        if unknown is None or unknown.present is not None:  # the item is known, or has a present value
             return [{}]
-        with suppress(AuthorError, BlockingLookup, IndexError):  # an item such as "/srv/{{ ansible_fqdn }}"
+        # An item such as "/srv/{{ ansible_fqdn }}" has no present value until the loop is evaluated again.
+        with suppress(AuthorError, BlockingLookup, IndexError):
             all_items = list(evaluate_loop(self._task, templar).variables())
             return [all_items[position]]
         return [{}]

@@ -1,8 +1,8 @@
 """Store which inputs a run had when it declared a resource, so that a later prune notices if one is missing.
 
-A read record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each
-claim has the record of the last run that declared the resource. Such a run is said to renew the claim, even if it
-changes nothing.
+A read record says, for example, that the variable `sites` came from `group_vars/web.yml`. That file is the read's
+`source`, which is "" if nothing defined the variable. A record never has the value. Each claim has the record of the
+last run that declared the resource. Such a run is said to renew the claim, even if it changes nothing.
 
 A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
 because a prune uses a record only to find the inputs that are missing now. The prune follows those through
@@ -103,7 +103,7 @@ def portable(read: Read, project: Project, root: str) -> Read:
         is_far_outside = path.startswith("../../")  # such a path does not move with the checkout
         return project.secrets.mask(text if is_far_outside else path)
 
-    # The group that the read is about, if any.
+    # A read of `groups.web` has the group as its name, and a read of `group_names` has each group as a source.
     group = {read_log.GROUP: read.name, read_log.MEMBERSHIP: read.source}.get(read.kind)
     if group in project.inventory.unfilled:
         # An inventory script has listed no hosts in the group. For a prune, it is a missing input.
@@ -145,10 +145,10 @@ class _SharedDocuments:
         return name
 
     def add_merged_reads(self, stored_name: str, added: ReadSet) -> str:
-        """Add a copy of stored reads that also has the sources which have answered in `added`. Return its name."""
+        """Add a copy of stored reads that also has the reads in `added` that have a source. Return its name."""
         stored = READS.read(self._ledger, stored_name)
-        answered = {read for read in added.reads if read.source}
-        return self.add(READS, stored._replace(reads=stored.reads | answered))
+        with_source = {read for read in added.reads if read.source}
+        return self.add(READS, stored._replace(reads=stored.reads | with_source))
 
 
 class Renewals:
@@ -217,7 +217,8 @@ class Renewals:
             if replaced := _with_other_reads(stored.value, renewals):
                 superseded[stored.name] = replaced
         saved = SUPERSEDED.stored(self._ledger, self._run)
-        if not saved.exists:  # a run writes again after the handlers of its prune
+        # A run writes a second time after the handlers of its prune. An undo needs what the first write superseded.
+        if not saved.exists:
             saved.write(superseded, transaction)
         transaction.put.extend(shared.unwritten)
         return transaction
@@ -308,7 +309,10 @@ def _with_other_reads(old: Sequence[Renewal], new: Sequence[Renewal]) -> list[Re
 
 
 def _is_stored(read: Read) -> bool:
-    """Whether a later prune compares `read`. An undefined variable counts, so that it does not look like a new typo."""
+    """Whether `read` is of configuration, which a later prune compares. Magic variables and loop items are not.
+
+    The read of an undefined variable is stored, too. Otherwise the prune would take that variable for a new typo.
+    """
     return read.kind not in (read_log.STATE, read_log.HOST, read_log.LOOP_ITEM.kind) and read.source != read_log.MAGIC
 
 

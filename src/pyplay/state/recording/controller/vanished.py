@@ -36,7 +36,7 @@ def forget_vanished(ledger: Ledger, stack: str, plan: Plan, missing: Iterable[Ke
 
     Call this before the tasks of `plan`, which must have no removals. Raises LedgerError.
     """
-    if not plan.orphans.unwanted:
+    if not plan.orphans.unwanted:  # the project still declares every claim
         return
     by_scope: defaultdict[str, set[Key]] = defaultdict(set)
     for key in missing:
@@ -53,7 +53,7 @@ class _VanishedSearch:
         self._ledger = ledger
         self._stack = stack
         self._plan = plan
-        self._orphans = set(plan.orphans.unwanted)
+        self._undeclared = set(plan.orphans.unwanted)  # the host and `Claim.order` of each claim that no task declares
 
     def transaction_for(self, missing: dict[str, set[Key]]) -> Transaction:
         """Return the deletions for the resources that are `missing` in each scope."""
@@ -66,6 +66,7 @@ class _VanishedSearch:
         return Transaction(remove=[*forgotten.values()])
 
     def _vanished(self, entries: Iterable[LedgerEntry], missing: Collection[Key]) -> Iterator[LedgerEntry]:
+        """Yield the obsolete `entries` that are `missing`, or that belong to a missing directory or archive."""
         obsolete = [entry for entry in entries if self._is_obsolete(entry)]
         gone = {entry.key.id for entry in obsolete if entry.key in missing and not _may_be_restored(entry)}
         gone_paths = {resource.identity for resource in gone if kind_of(resource.kind).is_container}
@@ -94,8 +95,9 @@ class _VanishedSearch:
             return False
         if claim.is_of_member:  # the file was unpacked from an archive, and has no declaration of its own
             return True
-        if (claim.host, claim.order) not in self._orphans:
+        if (claim.host, claim.order) not in self._undeclared:
             return False
+        # The names of runs sort by time. The run that last declared the claim must be older than the previous run.
         return self._last_declared.of(claim.host, claim.order).name < self._previous_runs.get(claim.host, "")
 
     @cached_property

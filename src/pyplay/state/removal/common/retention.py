@@ -5,7 +5,8 @@ it, and a user while a task runs as that user. The orphan then gets a new claim 
 goes when that does.
 
 An implied resource, such as a package's dependency, stays for as long as a resource that it came with stays.
-`Claim.along` lists those. But if one package of such a list goes, only the host knows whose dependency it is.
+`Claim.along` lists those resources. But if a task installed several packages and only one of them goes, the ledger
+cannot tell which dependencies belong to that package. The host decides that.
 
 A line that other tasks still manage is preserved when its neighbours go, and so is a service when a package or unit
 file goes.
@@ -92,12 +93,14 @@ def decide(
     def removal_of(name: ResourceId) -> Removal:
         return apply_options(own_disposition(by_id[name], ending[name], rules, with_data=with_data))
 
-    # A user or cron job that `--prune-existing` removes takes a companion with it: its group, or its empty file.
-    sources = [removal_of(name) for name in by_id if name.kind in ("user", "cron") and ending[name]]
-    removed_along = (_removed_along_with(source, by_id) for source in sources)
+    # When `--prune-existing` removes a user or a cron job, it also removes a companion: the user's own group, or the
+    # job's empty file. A companion that the ledger lacks is added here, as an entry whose claims all end.
+    users_and_jobs = [removal_of(name) for name in by_id if name.kind in ("user", "cron") and ending[name]]
+    removed_along = (_removed_along_with(removal, by_id) for removal in users_and_jobs)
     companions = {entry.key.id: entry for entry in removed_along if entry}
     for name in companions.keys() - by_id.keys():
         by_id[name], ending[name] = companions[name], companions[name].claims
+
     scope = _ScopeDecider(by_id, ending, planned)
     orphans: dict[ResourceId, Removal] = {}
     for name in by_id:
@@ -109,6 +112,7 @@ def decide(
     scope.staying |= {removal.key.id: removal.claim.stack for removal in sealed}
     undecided = _undecided_dependencies(orphans) if is_probed else ()
     kept = [*sealed, *scope.keep_needed(orphans, undecided)]
+
     not_kept = {name: removal for name, removal in orphans.items() if name not in scope.staying}
     leaving = {removal.key.id: scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)}
     leaving |= {removal.key.id: removal for removal in attached_to(leaving, by_id.values(), rules)}
@@ -141,12 +145,13 @@ def attached_to(
 ) -> Iterator[Removal]:
     """Yield a removal for each resource that goes with one of `leaving`, as a grant does with its role.
 
-    That includes the resources which an earlier prune has left. `UndoRule.only_with` names the kind that a resource
-    goes with, which for a grant is that of the role.
+    A grant's undo rule says so with `only_with: postgresql_role`. The result includes the resources that an earlier
+    prune has left, whose claims are in `entry.ended`.
     """
     removed = {name for name, removal in leaving.items() if removal.disposition is Disposition.REMOVE}
     for entry in entries:
-        needed = removed.intersection(entry.needs) if entry.key.kind not in KINDS else ()
+        is_built_in_kind = entry.key.kind in KINDS  # such as a file or a user
+        needed = () if is_built_in_kind else removed.intersection(entry.needs)
         if needed and (entry.ended or entry.key.id in leaving):
             claims = entry.last_claims
             removal = own_disposition(replace(entry, claims=claims, ended=()), claims, rules, with_data=False)
@@ -161,7 +166,21 @@ def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Remova
     The dependencies of a database, or of a resource with `destroy: false`, stay too. So do the implied resources that
     came with any forgotten resource.
     """
+    result = _leave_dependencies(removals)
+    for name, removal in result.items():
+        only_came_along = all(claim.along and claim.implied for claim in removal.claims)
+        sources = [result.get(source) for claim in removal.claims for source in claim.along]
+        sources_stay = all(source is not None and source.disposition is Disposition.FORGET for source in sources)
+        if removal.changes and only_came_along and sources_stay:
+            left = left_in_place(removal, "created along with another resource that is not removed")
+            result[name] = replace(left, remains=any(source and source.remains for source in sources))
+    return list(result.values())
+
+
+def _leave_dependencies(removals: Mapping[ResourceId, Removal]) -> dict[ResourceId, Removal]:
+    """Return `removals`, changed to leave all that a forgotten resource needs, even indirectly."""
     result = dict(removals)
+    # A grant (`only_with`) does not keep its role. It is removed with the role, unless it has `destroy: false`.
     pending = [
         removal
         for removal in removals.values()
@@ -174,14 +193,7 @@ def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Remova
                 left = left_in_place(result[name], f"{describe(dependent.entry)} needs it", (FORCE,))
                 result[name] = replace(left, remains=dependent.remains)
                 pending.append(result[name])
-    for name, removal in result.items():
-        only_came_along = all(claim.along and claim.implied for claim in removal.claims)
-        sources = [result.get(source) for claim in removal.claims for source in claim.along]
-        sources_stay = all(source is not None and source.disposition is Disposition.FORGET for source in sources)
-        if removal.changes and only_came_along and sources_stay:
-            left = left_in_place(removal, "created along with another resource that is not removed")
-            result[name] = replace(left, remains=any(source and source.remains for source in sources))
-    return list(result.values())
+    return result
 
 
 def stable_task_of(claim: Claim) -> tuple[str, str, str]:
@@ -350,7 +362,8 @@ class _ScopeDecider:
             is_dependency = kind == "package" and any(claim.along for claim in removal.claims)
             removal = replace(removal, preserved=self._services_and_packages if is_dependency else self._services)
         file = _file_of(removal.key.id)
-        files = (file, *(need.identity for need in removal.entry.needs))  # a key's identity has `~USER` for the home
+        # The identity of an SSH key names its file as `~USER/…`. The real path is among the entry's `needs`.
+        files = (file, *(need.identity for need in removal.entry.needs))
         if (kind == "sudoers_rule" or kind_of(kind).is_part) and not self._planned.whole.isdisjoint(files):
             reason = "another task writes the whole file"
             return Removal(entry=removal.entry, claims=removal.claims, disposition=Disposition.FORGET, reason=reason)
@@ -364,8 +377,8 @@ class _ScopeDecider:
     def _relies_on_runs_before(self, part: ResourceId) -> str:
         """If `part` is an edit that may rely on the lines of earlier runs, return the run that added it. Otherwise "".
 
-        An edit is the part of a `replace` task, for example. If it has never had to change anything, the host has no
-        record of which lines belong to it, so any older line may. A task that is only planned gets `FUTURE_RUN`.
+        An edit is the part that a task such as `replace` manages. If the task has never had to change the file, nothing
+        records which lines it needs, so it may need any older line. A task that is only planned gets `FUTURE_RUN`.
         """
         _file, _, selector = part.identity.partition("#")
         if not selector.startswith("edit:"):

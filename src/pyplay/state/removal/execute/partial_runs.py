@@ -52,7 +52,7 @@ class PartialRuns(Observer):
     """Runs parts of `playbooks`, and reports their results.
 
     A prune passes the `recording` of its apply, and the apply's `answers` to `vars_prompt`, by the play's address and
-    the variable.
+    the variable. The other operations, such as an undo, pass no `recording`.
 
     Attributes:
         project: The project of `playbooks`.
@@ -73,6 +73,7 @@ class PartialRuns(Observer):
         self._remover = remover
         self._store = store
         self._recording = recording
+        self._follows_apply = recording is not None
         self._answers = dict(answers or {})
         self._history = remover.console.history() if remover.console.history else None
         self._preparation: Preparation | None = None
@@ -94,7 +95,7 @@ class PartialRuns(Observer):
         if self._workers is None:
             mode = partial(regular_mode, self._recording.recorder.ledger_view if self._recording else None)
             self._workers = RemovalWorkers(self._remover, self.project, batches, mode)
-            self._workers.lacks_variables = self._recording is not None
+            self._workers.lacks_variables = self._follows_apply  # the apply's variables must be sent to new workers
         return self._workers
 
     @property
@@ -103,7 +104,7 @@ class PartialRuns(Observer):
         return self._preparation or self.choose_preparation()
 
     def choose_preparation(self, hosts: Sequence[str] = ()) -> Preparation:
-        """Choose the `preparation`, by what is known of `hosts` now."""
+        """Choose the `preparation`. The facts of `hosts` resolve includes such as `setup-{{ os }}.yml`."""
         from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
 
         is_safe = partial(is_reading_command_task, settings=self.project.settings)
@@ -139,7 +140,7 @@ class PartialRuns(Observer):
 
     def before_handlers(self, hosts: Collection[str]) -> Selects:
         """Set the variables that the handlers of `hosts` read, and return a filter for the tasks to run first."""
-        if not self._recording:
+        if not self._follows_apply:
             return self.setting_variables(hosts)
         recorder, store = self.workers().context.recorder, self.project.store
         # A removal is a change of its task, so a handler with `when: sites is changed` must run.
@@ -158,10 +159,10 @@ class PartialRuns(Observer):
         for name in self.preparation.made_up:
             for host in hosts:
                 recorder.write(host, "set_facts", {name: {"changed": (host, name) in changed, "failed": False}})
-        # A command may fail once its program has been removed, so the result from before the removals is kept.
+        # A command may fail once its program has been removed. So commands that ran before the removals do not rerun.
         with_commands = is_first or not self.prepared.issuperset(hosts)
-        # Run no `post_tasks` here, and `pre_tasks` only the first time. What those found before the drain must still be
-        # there for `post_tasks`.
+        # Run no `post_tasks` here, and `pre_tasks` only the first time. `post_tasks` may read a variable that
+        # `pre_tasks` set before they drained the host, and a second run would overwrite that variable.
         plays = [play for play in self.plays if play.address in self.with_sections]
         skipped_blocks = [block for play in plays for block in play.post_tasks]
         if not is_first:
@@ -198,7 +199,7 @@ class PartialRuns(Observer):
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
         """Ask each question once. After an apply, ask none."""
         key = play.address, str(entry["name"])
-        if key not in self._answers and self._recording is None:
+        if key not in self._answers and not self._follows_apply:
             self._answers[key] = ask()
         return self._answers.get(key)
 
@@ -220,13 +221,13 @@ class PartialRuns(Observer):
             kind = "handler" if is_handler else "task"
             failure = f"The {kind} {name} failed on {result.host}{self.describe_failure(result)}"
             self._remover.reporter.print_line(failure)
-            # The handler needs something that was removed, and is dropped. That fails a prune, but not an undo.
+            # A handler is given up if it needs something that was removed. That fails a prune, but not an undo.
             if is_given_up:
-                is_final = self._recording is not None
+                fails_host = self._follows_apply
             else:
                 is_rescued = iterator.state(result.host).guarded
-                is_final = not (result.ignored or is_rescued)
-            if is_final and self._history is not None:
+                fails_host = not (result.ignored or is_rescued)
+            if fails_host and self._history is not None:
                 self._history.reverted(result.host, name, task.action, (), failure)
         elif result.skipped and "false_condition" in result.result:
             self._remover.reporter.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")

@@ -65,10 +65,10 @@ def creating_call(
 ) -> ModuleOptions | RemovalAnswer:
     """Return the recorded call that has created the resource, narrowed to it. If none is safe to revert, say why.
 
-    Calls that name the same resource may still lead to two servers, through two sockets. `place` says which of them has
-    created the resource. Without that record, the calls must agree.
+    Two calls that name the same resource may reach different servers, as through two sockets. `place` is the recorded
+    digest of the server on which the resource was created. If none is recorded, all `calls` must reach the same one.
     """
-    # `declaration.place` lists the options that choose the server, such as a socket.
+    # `declaration.place` lists the options that choose the server, each in the form `NAME|ALIAS=DEFAULT`.
     places = [declaration.place_digest(call, call.get(ENVIRONMENT, {})) for call in calls]
     is_unambiguous = place in places if place else len(set(places)) == 1
     is_located = not declaration.place or is_unambiguous
@@ -119,25 +119,19 @@ class UndoByModule:
         former = removal.former or {}
         applied = removal.entry.attributes or {}
         altered = undo_data.get("altered", applied)
-        self._is_absent = removal.returns and removal.entry.attributes is None  # so an undo has to make it again
+        # Whether the resource was removed, and this call is part of an undo that creates it again.
+        self._is_absent = removal.returns and removal.entry.attributes is None
         # What the host must still show. Any other value is somebody's later change, which is not reverted.
         # `rule.same` names the attributes that tell the resource from a later one of the same name.
         self._expected = {name: applied[name] for name in rule.same if name in applied}
-        # The files of the project that the recorded call has sent to the host: the path of each, by its blob's name.
-        self._sent: dict[str, str | None] = dict(arguments.get(SENT_FILES, {}))
-        if blob := arguments.get("_content"):  # older releases did not record its file
-            self._sent.setdefault(blob, None)
+        self._sent = _sent_files(arguments)
         blobs = {name: str(project_directory() / path) for name, path in self._sent.items() if path}
         self._blobs = blobs or None
         arguments = {name: value for name, value in arguments.items() if name != SENT_FILES}
         self._original_args = arguments
         self._unrestorable: list[str] = []  # the attributes that the call cannot give their former values
         self._undo_options = self._choose_undo_options(former, altered)
-        # The call has the recorded arguments that the rule allows, overridden by the options that revert them.
-        repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
-        self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
-        if IDS in arguments:  # the call may have managed several resources
-            self._args[IDS] = [removal.key.identity]
+        self._args = self._reverting_arguments()
         if removal.key.kind == "service":
             self._name_unit(removal.key.identity.rpartition("/")[2])
         self._granted: set[str] | None = None  # for a user, the groups to leave
@@ -162,6 +156,15 @@ class UndoByModule:
             return self._recreating_options(former)
         return self._restoring_options(former, altered)
 
+    def _reverting_arguments(self) -> dict[str, Any]:
+        """Return the recorded arguments that the undo rule allows, overridden by the options that revert them."""
+        recorded, allowed = self._original_args, self._removal.rule.options
+        repeated = {name: value for name, value in recorded.items() if allowed is None or name in allowed}
+        args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
+        if IDS in recorded:  # the call may have managed several cloud resources, and only this one is reverted
+            args[IDS] = [self._removal.key.identity]
+        return args
+
     def _name_unit(self, unit: str) -> None:
         """Make the call name `unit` itself. The task may have used an alias, which disabling the unit has deleted."""
         for option in self._args.keys() & {"name", "service", "unit"}:
@@ -173,7 +176,7 @@ class UndoByModule:
         resources = (await self._call(remote, self._args)).resources
         found = next((each.before for each in resources if each.id == self._removal.key.id), None) or {}
         names = [name for name, value in self._undo_options.items() if found.get(name, value) != value]
-        # A unit that did not exist before has no former value for `enabled`, and a static one cannot be disabled.
+        # For a unit that did not exist before, only `state` counts. It may be a static unit, which cannot be disabled.
         return [name for name in names if self._removal.former or name == "state"]
 
     def _known(self, former: Attributes) -> dict[str, Any]:
@@ -263,8 +266,9 @@ class UndoByModule:
             return failure(finding.result)
         if self._relies_on_check_mode and (await self._call(remote, self._args)).result.get("changed"):
             return RemovalAnswer(Status.FAILED, quote="the module reported success, but the resource still exists")
+        # The undo data has "file" if a third-party module has edited a file. Only the real call shows those edits.
         if any("file" in each.kept for each in finding.resources if each.id == self._removal.key.id):
-            save(self._change_among(finding.resources))  # only the real call shows how the file is edited
+            save(self._change_among(finding.resources))
         warnings = self._ownership_warnings(finding.result)
         result = await self._recreate_group(remote, finding.resources)
         return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note, complaints=warnings)
@@ -347,15 +351,8 @@ class UndoByModule:
         # The ledger has the resource as existing, but the host does not have it.
         if target is not None and target.before is None and removal.entry.attributes is not None:
             return _not_restorable_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
-        # The module fails, or has skipped the trial. An undo may succeed once something else is restored.
         if probe.result.get("failed") or probe.result.get("skipped"):
-            failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
-            # A grant has gone with its table or database. If that is wrong, the server refuses to drop the role.
-            if removal.rule.only_with and not removal.returns and "does not exist" in failed.quote:
-                return RemovalAnswer(Status.GONE)
-            if removal.returns or (removal.former and removal.rule.roll_back):
-                return _not_restorable_yet(failed.quote)
-            return failed
+            return self._outcome_of_failed_probe(probe.result)
         if not probe.result.get("changed"):  # the call would do nothing
             # The package manager has several versions of this package, as with kernels, and the call removes none.
             if target is not None and "side_by_side" in (target.before or ()):
@@ -364,6 +361,24 @@ class UndoByModule:
         affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
         if target is None or affects_others:
             return RemovalAnswer(Status.LEFT, "the module would also change another resource")
+        return self._reason_to_leave(target)
+
+    def _outcome_of_failed_probe(self, result: ResultView) -> RemovalAnswer:
+        """Return the outcome for a call whose module has failed in check mode, or has skipped the call."""
+        removal = self._removal
+        failed = replace(failure(result), obstacle=Obstacle.REFUSED)
+        # `only_with` marks a resource such as a database grant. If its table or database does not exist, the grant is
+        # gone, too. That guess is safe: if the grant does remain, the server refuses to drop its role.
+        if removal.rule.only_with and not removal.returns and "does not exist" in failed.quote:
+            return RemovalAnswer(Status.GONE)
+        # An undo that restores a resource or an earlier version may succeed once it has restored something else.
+        if removal.returns or (removal.former and removal.rule.roll_back):
+            return _not_restorable_yet(failed.quote)
+        return failed
+
+    def _reason_to_leave(self, target: Resource) -> RemovalAnswer | None:
+        """Return the outcome if the present state of the probed resource `target` forbids the call; otherwise None."""
+        removal = self._removal
         # The host has marked this as the only firewall rule that lets pyplay in.
         if "admits_login" in target.kept and not removal.force:
             return RemovalAnswer(Status.LEFT, "no other rule admits pyplay's SSH connection", obstacle=Obstacle.CHANGED)
@@ -391,6 +406,14 @@ class UndoByModule:
                 args = {"name": resource.id.identity, "gid": resource.before.get("gid")}
                 return await remote.module("ansible.builtin.group", args, check_mode=False)
         return {}
+
+
+def _sent_files(arguments: ModuleOptions) -> dict[str, str | None]:
+    """Return the project's files that a recorded call sent to the host: by blob name, the path if it is known."""
+    sent: dict[str, str | None] = dict(arguments.get(SENT_FILES, {}))
+    if blob := arguments.get("_content"):  # older releases recorded only the blob's name
+        sent.setdefault(blob, None)
+    return sent
 
 
 def _why_not_sendable(blob: str, path: str | None) -> str:

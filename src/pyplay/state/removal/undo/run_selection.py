@@ -57,7 +57,7 @@ def find_run(ledger: Ledger, name: str, *, skips_undos: bool = False) -> tuple[R
 
 
 def playbooks_of_run(name: str, request: RunRequest, caller: Caller) -> list[str]:
-    """Return the playbooks of the run `name`, as the name of its stack lists them. Raises AuthorError."""
+    """Return the playbooks of the run `name`, from its stack's name, such as `db.yml+web.yml`. Raises AuthorError."""
     project, _ = open_quietly(RunRequest(workspace=request.workspace), caller)  # so that no prompt appears twice
     with closing(open_ledger(project)) as ledger:
         _, stack = find_run(ledger, name)
@@ -119,7 +119,8 @@ def unrecorded_after(ledger: Ledger, run: RunRecord, hosts: Collection[str]) -> 
 def check_own_run(project: Project, ledger: Ledger, run: RunRecord, stack: str) -> None:
     """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project or playbook."""
     settings = project.settings
-    if run.project is None:  # in a shared ledger, look for other projects that use the stack
+    # Older releases did not record a run's project. In a shared ledger, any project that uses the stack may own it.
+    if run.project is None:
         others = other_projects(ledger, stack, project_of(project)) if settings.ledger_url else ()
     else:
         others = [run.project] if is_other_project(settings, project.request, run.project, run.directory) else []
@@ -127,6 +128,7 @@ def check_own_run(project: Project, ledger: Ledger, run: RunRecord, stack: str) 
         where = "" if settings.ledger_url else f" (in {run.directory})"
         message = f"the last run belongs to another project, {others[-1]}{where}"
         raise OptionsError.of("other-project", message, help=_LIST_HINT)
+    # If the user has named playbooks that have resources in the ledger, one of them must be in the run's stack.
     named = stack_of(project) if project.request.playbooks else stack
     if set(named.split("+")).isdisjoint(stack.split("+")) and ledger.scopes(named):
         raise OptionsError.of("other-project", f"the last run belongs to {stack}, not to {named}", help=_LIST_HINT)
@@ -138,7 +140,7 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
     If the last run cannot be undone, that is an error. Taking an earlier one would revert what the user did not mean.
     """
     run = RUN.read(ledger, name)
-    if not run.has_records:
+    if not run.has_records:  # it is an undo, or a prune or destroy from before release 0.5
         article = "an" if run.operation == "undo" else "a"
         message = f"run {name} cannot be undone: it is itself {article} {run.operation}"
         hint = (

@@ -8,6 +8,9 @@ or None if it has no objection. There are three lists of rules, at the end of th
     AFTER_PROBE     what would do harm, now that it is known what else stays
 
 In each list, the first rule that objects gives the reason. A rule sees what those before it have kept.
+
+The rules read three fields of a removal. `changes` means that the undo would change the host. `returns` means that the
+run removed the resource, so the undo restores it. `gone` means that the host has nothing left to revert.
 """
 
 from __future__ import annotations
@@ -48,7 +51,7 @@ class RunFacts:
         overwritten: The files and lines that a tree, such as an archive, has overwritten before a task set them again.
             Each has that tree.
         lost_paths: After the probe, by scope, the files and links whose former state is not restored.
-        sources: After the probe, what the hosts have now at the `source_of` the copies in `before_command`.
+        sources: After the probe, the present attributes of the paths from which files in `before_command` were copied.
     """
 
     ledger: Ledger
@@ -140,13 +143,14 @@ def shared_with_other_stack(removal: Removal, undo: Undo) -> str | None:
 def cannot_be_made_again(removal: Removal, undo: Undo) -> str | None:
     """The run has removed the resource, and a new one would not be the same: a database would be empty."""
     was_removed = removal.returns and removal.entry.attributes is None
-    is_saved = removal.rule.restore is True or removal.rule.roll_back  # as a file is, or the version of a package
-    if not was_removed or is_saved or removal.sealed:  # a `sealed` one is kept already, for lack of its key
+    # pyplay's own code restores a saved file (`restore` is True), and `roll_back` installs a package's former version.
+    is_saved = removal.rule.restore is True or removal.rule.roll_back
+    if not was_removed or is_saved or removal.sealed:  # a `sealed` removal is kept already: it cannot be decrypted
         return None
     if lost := lost_as_a_whole(removal, undo.run.arguments_of(removal)):
         return f"cannot be undone: {lost}"
-    # A pruned resource is made again by repeating its task's call. One that a task has removed has no such call, so its
-    # kind must be able to return from its former attributes alone.
+    # A pruned resource is made again by repeating the call that created it. If a task removed the resource, there is no
+    # such call. The former attributes must then describe it in full, as they do for kinds that have `returns_with`.
     can_repeat_its_task = removal.key in undo.run.pruned
     has_all_attributes = removal.rule.restore and kind_of(removal.key.kind).returns_with is not None
     if can_repeat_its_task or has_all_attributes:
@@ -199,7 +203,10 @@ def files_not_saved(removal: Removal, _undo: Undo) -> str | None:
 
 
 def left_on_host(removal: Removal, _undo: Undo) -> str | None:
-    """The host has declined, as for an edited file. A prune would forget it, but here the playbook still manages it."""
+    """The host has declined to revert the change, for example because somebody has edited the file since.
+
+    The probe marks that as `FORGET`, which suits a prune. After an undo, the playbook still manages the resource.
+    """
     is_on_host = removal.former or not removal.gone
     if removal.disposition is Disposition.FORGET and is_on_host:
         return removal.reason
@@ -231,10 +238,12 @@ def last_copy(removal: Removal, undo: Undo) -> str | None:
     if (source := run.source_of(removal)) is None:
         return None
     is_lost = any(is_within(source.identity, path) or is_within(path, source.identity) for path in lost)
-    # A task such as `shell` may have overwritten any original of which the run has saved nothing.
+    # A later task such as `shell` may have overwritten the original. If the run has no recorded change of the original,
+    # the undo cannot restore it. The copy then stays, unless the original still has the same content.
     content = (run.sources.get(source) or {}).get("content")
     is_intact = content is not None and content == (removal.entry.attributes or {}).get("content")
-    if is_lost or (precedes_command and source not in run.stacks and not is_intact):
+    is_recorded = source in run.stacks
+    if is_lost or (precedes_command and not is_recorded and not is_intact):
         return "this may be the only remaining copy of the source file"
     return None
 
