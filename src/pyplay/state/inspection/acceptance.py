@@ -1,4 +1,8 @@
-"""Decide which changes `drift --accept` accepts."""
+"""Decide which changes `drift --accept` accepts.
+
+The user's patterns select among four kinds of change: managed resources that have drifted, commands whose `creates` or
+`removes` path would no longer skip them, unmanaged changes (`Finding`), and package upgrades.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,7 @@ class Acceptance:
         self._matchers = {pattern: matcher([pattern]) for pattern in self.unmatched if pattern}
 
     def _selects(self, names: Iterable[str], run: Visit | None = None) -> bool:
-        """Whether a change with one of `names`, which `run` has made, is accepted."""
+        """Whether a pattern matches one of the `names` of a change, or the id of the `run` that made the change."""
         names = list(names)
         if run:
             names.append(run.id)
@@ -75,7 +79,7 @@ class Acceptance:
                 accepted.resources.append(resource)
                 accepted.changes.update(change.name for change in resource.side_effects)
         for command, is_done in commands.items():
-            if is_done is False and self._selects([command.path]):
+            if is_done is False and self._selects([command.path]):  # False: the path no longer skips the command
                 accepted.command_paths.append(command)
         for finding in findings:
             if self._selects([finding.name, source_of(finding.name)], finding.run):
@@ -88,7 +92,7 @@ class Acceptance:
         return accepted
 
     def _select_in_upgrade(self, upgrade: Upgrade, accepted: Accepted) -> None:
-        """Add the parts of `upgrade` that match. With its last package, all of it is accepted."""
+        """Accept the matching parts of `upgrade`. If all its packages match, accept its side effects, too."""
         changes = (*upgrade.packages, *upgrade.side_effects)
         names = {change.name for change in changes if self._selects([change.name])}
         accepted.names += sorted(names)

@@ -1,4 +1,4 @@
-"""Describe findings and upgrades, as the data that `pyplay drift --json` prints. Secret names are hidden."""
+"""Describe unmanaged changes and upgrades, as `pyplay drift --json` prints them. Secret names are hidden."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 _HIDDEN = "(secret)"
 _VERBS = {"created": "added", "deleted": "removed", "changed": "changed"}
-_LATEST_TIME = 1 << 33
+_LATEST_TIME = 1 << 33  # in the year 2242; an upgrade's time is omitted from then on
 
 
 class FindingReport:
@@ -36,7 +36,8 @@ class FindingReport:
         self, entries: Sequence[LedgerEntry], observed: Mapping[str, ObservedFile], packaged: Collection[str]
     ) -> None:
         managed = [entry for entry in entries if any(not claim.implied for claim in entry.claims)]
-        # By directory: a resource in it, or else the directory itself.
+        # By directory: a managed resource in that directory, or else the managed directory itself. The report of a new
+        # file names that resource's task under `beside`.
         self._neighbours = {entry.key.identity: entry for entry in managed if entry.key.kind == "path"}
         self._neighbours |= {posixpath.dirname(entry.key.id.file): entry for entry in managed}
         self._hidden = {name for each in entries if each.is_hidden for name in (each.key.id.file, subject_of(each))}
@@ -71,7 +72,7 @@ class FindingReport:
             finding, data = pair
             is_link = finding.changes[0].state.type == stat.S_IFLNK
             is_near_managed = bool(data["written_by"] or data["beside"])
-            return finding.kind == "file", not is_near_managed, is_link, finding.name
+            return finding.kind == "file", not is_near_managed, is_link, finding.name  # False sorts first
 
         return [data for _, data in sorted(pairs, key=rank)]
 
@@ -93,7 +94,7 @@ class FindingReport:
         }
 
     def _summary(self, finding: Finding, attributes: Sequence[str]) -> str:
-        """Return the text for `finding`, such as `user bob added`. For a key, `state.version` names its user."""
+        """Return the text for `finding`, such as `user bob added`."""
         kind, verb = finding.kind, finding.verb
         shown = self.shown(finding.name)
         if kind == "file":
@@ -101,20 +102,25 @@ class FindingReport:
             if is_reset and finding.name in self._packaged:
                 return f"{shown}: {', '.join(attributes)} changed, and now equals the package's default"
             return f"{shown}: {', '.join(attributes)} {verb}" if attributes else f"{shown}: {verb}"
-        if kind == "key":
+        if kind == "key":  # an authorized SSH key, whose `version` holds the name of its user
             user = self._shown_item("user", finding.changes[0].state.version)
             return f"key {_VERBS[verb]} for {user} in {self.shown(source_of(finding.name))}"
         name = shown.removeprefix(f"{kind}:")
         if kind == "package":
             return f"{name} {'installed' if verb == 'created' else 'removed'}"
-        if kind == "hold":
+        if kind == "hold":  # a package's hold, which prevents upgrades
             return f"{self._shown_item('package', name)} {'held' if verb == 'created' else 'no longer held'}"
+        return f"{kind} {name} {self._account_changes(finding, attributes)}"
+
+    def _account_changes(self, finding: Finding, attributes: Sequence[str]) -> str:
+        """Return what happened to a user or group, such as `changed: shell; added to group sudo`."""
+        verb = finding.verb
         phrases = [] if verb == "changed" else [_VERBS[verb]]
         if others := [attribute for attribute in attributes if attribute != "groups"]:
             phrases.append(f"changed: {', '.join(others)}")
         if verb != "deleted":
             phrases += self._memberships(finding)
-        return f"{kind} {name} {'; '.join(phrases) or 'changed'}"
+        return "; ".join(phrases) or "changed"
 
     def _memberships(self, user: Finding) -> Iterable[str]:
         memberships = [change for change in user.changes if change.name.startswith("member:")]

@@ -1,6 +1,8 @@
 """Find how a machine differs from its baseline, with the evidence of what has caused each difference.
 
-This runs in a worker. In the controller, `findings` and `causes` make the report from it.
+This runs in a worker. In the controller, `findings` and `causes` make the report from its `Evidence`.
+
+A baseline lists files by path, and other items under names such as `user:bob:shell`. See `ledger.baselines`.
 """
 
 from __future__ import annotations
@@ -23,6 +25,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.actions.base import Remote
 
 _SUBJECT_KINDS = {"user": "user", "shadow": "user", "member": "user", "gshadow": "group"}
+"""By the prefix of an item's name, the kind of account to which the item belongs."""
 
 
 class Change(NamedTuple):
@@ -50,13 +53,13 @@ class Change(NamedTuple):
 
     @property
     def subject(self) -> str:
-        """The name under which it is reported. All items of a user or a group have that of their account."""
+        """The name under which the change is reported: `user:bob` for `member:bob:sudo`, and a file's own path."""
         kind, _, rest = self.name.partition(":")
         return f"{_SUBJECT_KINDS[kind]}:{rest.partition(':')[0]}" if kind in _SUBJECT_KINDS else self.name
 
     @property
     def old_target(self) -> str:
-        """The path to which it was a link, or ""."""
+        """The former target if the file was a symbolic link, or "". A link's `version` holds its target."""
         if self.old is None or self.old.type != stat.S_IFLNK or not self.old.version:
             return ""
         return posixpath.join(posixpath.dirname(self.name), self.old.version)
@@ -83,8 +86,11 @@ class CoreRun(NamedTuple):
 class Evidence(NamedTuple):
     """The `changes` of a machine, and what the host knows about their causes.
 
-    Of the changed paths, `owned` belong to a package, and `packaged` are as it has installed them. `missing` has the
-    targets of former links that no longer exist, and `times` the change times of the drifted files.
+    Attributes:
+        owned: The changed paths that belong to a package.
+        packaged: The changed paths that are exactly as their package installs them.
+        missing: The targets of former links, if those targets no longer exist.
+        times: The change time of each drifted file.
     """
 
     changes: Sequence[Change] = ()

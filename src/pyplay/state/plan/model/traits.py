@@ -31,7 +31,10 @@ TEMPORARY_PATH = "(temporary path)"
 PLAY_HOSTS = frozenset({"ansible_play_batch", "ansible_play_hosts", "play_hosts"})
 """The variables that list the hosts which still take part in a play."""
 PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
-"""Finds the absolute paths in a command line."""
+"""Finds the absolute paths in a command line: `/etc/a` and `/tmp/b` in `cat /etc/a --out=/tmp/b`.
+
+A path starts the line, or follows a space, `=`, a quote or `<`. A space, quote, comma or shell operator ends it.
+"""
 
 _PACKAGE_MODULES = ("apt", "dnf", "dnf5", "package", "yum")
 _REFRESH_OPTIONS = frozenset({
@@ -62,7 +65,7 @@ def is_bare_command(task: Task, args: ModuleOptions) -> bool:
 
 
 def is_reloading_handler(task: Task, args: ModuleOptions) -> bool:
-    """Whether `task` is a handler that only reloads systemd. That reports no change, but is why it is notified."""
+    """Whether `task` is a handler that only reloads systemd. The reload is its purpose, but reports no change."""
     is_systemd = traits_of(task.resolved_action).name in ("systemd", "systemd_service")
     return is_systemd and task.kind is TaskKind.HANDLER and args.keys().isdisjoint(("name", "service", "unit"))
 
@@ -80,8 +83,9 @@ def never_changed(task: Task) -> bool:
 def is_harmless(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` counts as no change in a plan.
 
-    That is so if its module only reads, waits or writes temporary files. `changed_when: false` is believed only where
-    there is no resource to tell better: for a command, a request, a third-party module or a refresh of package lists.
+    That is so if its module only reads, waits or writes temporary files. `changed_when: false` is trusted only for a
+    task that has no resource whose state would show a change: a command, an HTTP request, a third-party module or a
+    refresh of package lists.
     """
     traits = traits_of(task.resolved_action)
     if is_read(task) or traits.waits or task.check_mode is True or is_temporary(task, args):
@@ -119,7 +123,8 @@ def may_ask_server(task: Task, args: ModuleOptions) -> bool:
     """Whether `task` may contact a server, even in check mode. Any third-party code may."""
     action = traits_of(task.resolved_action)
     has_url = any(isinstance(value, str) and "://" in value for value in _values_of(args))
-    # A URL is only text to a module whose check mode is cheap and exact, or whose file the playbook determines.
+    # Some modules treat a URL as mere text: those whose check mode is cheap and exact (`exact_check`), and those that
+    # write a file whose content the playbook determines (`whole_file`).
     names_url = has_url and not (action.exact_check or action.whole_file)
     is_other_collection = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
     fetches_source = action.moving_source  # such as a URL or a git branch
@@ -132,7 +137,7 @@ def is_temporary(task: Task, args: ModuleOptions) -> bool:
     if not traits.writes_one_file:
         return traits.name == "tempfile"
     paths = _created_paths(task, args)
-    is_link = traits.name == "file" and "src" in args  # its mode and owner are those of another file
+    is_link = traits.name == "file" and "src" in args  # setting a link's mode or owner changes its target
     return bool(paths) and not is_link and all(map(is_temporary_path, paths))
 
 

@@ -1,10 +1,12 @@
-"""List the files that a run may read, with their digests, and keep the content of those that are worth their size.
+"""List the files that a run may read, with their digests, and keep the content of some of them.
 
-`extra_files` chooses the files to list. If no run has read a file, and git does not ignore it, its content is kept:
+`extra_files` chooses the files to list. The snapshot already has the content of each file that the plan has read. The
+content of any other file is kept in three cases, unless git ignores the file:
 
-- in a revision, if a task can name it, and it is small and one of few;
-- in a plan, also if an undecided task names it;
-- in a saved plan, whenever it fits, since the apply may have no checkout.
+- A task can name the file or its directory, and the size is within the `MAX_SMALL_*` limits. Only these contents are
+  also stored in a revision.
+- The apply is likely to read the file, as when an undecided task names it (`add_for_apply`).
+- The plan is saved, and its apply may read more than the plan did (`keeps_all`). That apply may have no checkout.
 """
 
 # ruff: noqa: PTH111, PTH116, PTH123, PTH208  # a tree has many files, and `Path` is slow
@@ -28,15 +30,16 @@ if TYPE_CHECKING:
 MAX_SMALL_FILE = 64 << 10
 MAX_SMALL_TREE = 1 << 20
 """A revision keeps a named file, or the small files of a named directory, up to this size in total."""
-_MAX_FOR_APPLY = 64 << 20
+_MAX_FOR_APPLY = 64 << 20  # the total size of kept contents, beyond which only small files are still kept
 _MAX_PATHS = 50_000
 _SKIPPED_NAMES = (".git", "__pycache__")
 
 
 class SourceFiles:
-    """Collects the `Snapshot.sources` of a plan that has `records`.
+    """Collects the `Snapshot.sources` of a plan. `records` has what the plan has read so far.
 
-    `passwords` has the paths of password files, which get no digest. `on_content` sees each other file once.
+    `passwords` has the paths of password files, which get no digest. `on_content` is called once with the path and
+    content of each file that gets a digest.
     """
 
     def __init__(
@@ -58,10 +61,10 @@ class SourceFiles:
     def add_tree(self, path: str, *, is_named: bool = True) -> None:
         """Add a file, or a whole directory tree. Links to directories below it are not entered.
 
-        `is_named` says that a task can name it, so that a revision may keep its content.
+        `is_named` says that a task can name `path`. Only then may a revision keep its content.
         """
         path = inputs.abspath(path)
-        if path in self._named_trees or not inputs.exists(path):  # this records a path that is missing
+        if path in self._named_trees or not inputs.exists(path):  # `inputs` records it if the path is missing
             return
         sizes = {each: self._sources[each].status.st_size for each in self._files(path, is_top=True)}
         if is_named:
@@ -81,7 +84,7 @@ class SourceFiles:
             with suppress(OSError):
                 self._add(path, is_top=is_top)
         source = self._sources.get(path)
-        if source and source.names is not None:
+        if source and source.names is not None:  # a directory
             for name in sorted(source.names):
                 if name not in _SKIPPED_NAMES:
                     yield from self._files(f"{path}/{name}")
@@ -92,7 +95,7 @@ class SourceFiles:
         status = os.lstat(path)
         if S_ISLNK(status.st_mode) and inputs.is_link(path):  # reading through `inputs` records the result
             inputs.readlink(path)
-            if inputs.is_dir(path) and not is_top:
+            if inputs.is_dir(path) and not is_top:  # a link to a directory is followed only at the tree's root
                 return
             status = os.stat(path)
         if S_ISDIR(status.st_mode):

@@ -41,6 +41,7 @@ def read_unchecked(project: Project, ledger: Ledger, stack: str, plan: Plan) -> 
 
     A resource that cannot be read is omitted, so that any change of it counts as drift.
     """
+    # By machine on which the plan may change files: the pairs of inventory host and login user of those steps.
     logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
     for host, host_plan in plan.hosts.items():
         for step in filter(may_change_files, host_plan.steps):
@@ -86,13 +87,14 @@ def unchecked_claims(
     for machine, view in each_scope(ledger, logins, Entries.NAMED):
         own_logins = logins[machine]
         for entry in view.named_entries(machine).values():
-            if not (entry.reading and entry.is_readable):
+            if not (entry.reading and entry.is_readable):  # no earlier reading to compare with, or cannot be decrypted
                 continue
             for claim in entry.claims:
                 is_task = not (claim.implied or claim.handler)
                 is_reachable = claim.machine == machine and (claim.host, claim.route.get("ansible_user")) in own_logins
                 listing = listings.get((entry.key, claim.claimant))
-                # An `unarchive` whose `creates` exists has a step, but lists no files.
+                # A tree with a manifest is also unchecked if its step lists no files, as with an `unarchive` whose
+                # `creates` exists.
                 is_unchecked = listing is None or (not listing and Reading.of(entry).manifest)
                 if claim.stack == stack and is_task and is_reachable and is_unchecked:
                     yield entry, claim
@@ -118,8 +120,8 @@ def _intact_part(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> In
         manifest = stored or {}
         files = set(manifest).difference(changed_files(manifest, tree.states), unread_paths(manifest, tree.states))
         unpacked = manifest.keys() - {entry.key.id.file}
-        # An archive is missing if all files in its manifest are. The manifest may have no such files because an apply
-        # deleted them (`is_altered`), or because they could never be read. Only the first case counts.
+        # An archive is missing if all its `unpacked` files are. If the manifest lists none, the archive counts as
+        # missing only if an apply deleted them (`is_altered`), and not if they could never be read.
         if entry.key.kind == "archive" and stored is not None and (unpacked or Reading.of(entry).is_altered):
-            is_missing = all(tree.states.get(path, "unread") is None for path in unpacked)
+            is_missing = all(path in tree.states and tree.states[path] is None for path in unpacked)
     return Intact(frozenset(attributes), frozenset(files), is_whole=not drifted, is_missing=is_missing)

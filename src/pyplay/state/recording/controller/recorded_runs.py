@@ -118,8 +118,9 @@ class Recording:
     def begin(self, actions: Iterable[str] = (), loaded: Iterable[str] | None = None) -> None:
         """Record that the run has begun, with its inventory sources.
 
-        `actions` names the tasks that cannot be undone. If the run does not end with all its results, they may have
-        run. An apply passes `loaded`: the digests of the tasks on whose changes other tasks are to act, as by a reload.
+        `actions` names the tasks that cannot be undone. They are stored as `open_actions`, which `end` clears once all
+        results have arrived. After a crash, the record therefore still shows that they may have run.
+        An apply passes `loaded`: the digests of the tasks whose changes a later task has to load, as by a reload.
         """
         names = sorted(set(map(self._secrets.mask, actions)))
         sorted_loaded = None if loaded is None else sorted(loaded)
@@ -130,7 +131,7 @@ class Recording:
     def want(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> None:
         """Record that the run, which has begun, declares all claims of `hosts` except the `unwanted` ones.
 
-        An older plan or checkout then cannot prune those resources (see `last_declared`).
+        An older plan or checkout then cannot prune the declared resources (see `last_declared`).
         """
         update(self.ledger, lambda: Transaction(put=[self._last_declared(hosts, unwanted)]))
 
@@ -141,14 +142,16 @@ class Recording:
     def end(self, *, wants_all: bool = False) -> None:
         """Record the end time of the run, and which resources it saw and changed.
 
-        With `wants_all`, the same write does what `want` does. A run without a plan knows its hosts only now.
+        With `wants_all`, also record that the run declares all claims of the hosts that it saw. A run without a plan
+        cannot call `want` earlier, because it knows its hosts only now.
         """
         recorder = self.recorder
         fields = self._rollouts.fields if self._rollouts else RunFields()
         if recorder.has_all_results:
             fields["open_actions"] = None
 
-        def build_transaction() -> Transaction:  # another controller may trim the run at any time
+        # Each attempt reads the run's document again, because another controller may trim it at any time.
+        def build_transaction() -> Transaction:
             fields.update(RunFields(ended=now(), seen=recorder.seen, changed=recorder.changed))
             ended = amended(self.ledger, self.run, **fields)
             declared = [self._last_declared(recorder.seen.keys())] if wants_all else []

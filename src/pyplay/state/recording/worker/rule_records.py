@@ -42,7 +42,7 @@ class RuleRecords:
         self._reads = reads
         self._stack = stack
         self._is_planning = is_planning
-        self._trigger_steps: dict[tuple[str, str], list[Step]] = {}  # those of `_trigger_tasks`, by host and address
+        self._trigger_steps: dict[tuple[str, str], list[Step]] = {}  # the steps of `_trigger_tasks`
         self.history = TriggerHistory()
         self._started: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, as an ordered set
         self._lineages: dict[int, Lineage] = {}  # by play id
@@ -100,11 +100,12 @@ class RuleRecords:
         for entry in self._ledger.entries_with_triggers():
             for claim in entry.claims:
                 if claim.stack == self._stack:
+                    # Under `WATCHES`, a claim has the address, loop item and attribute of each named task.
                     tasks.update((claim.host, address) for address, *_ in claim.lifecycle.get(WATCHES) or ())
         return tasks
 
     def has_fired_elsewhere(self, host: str, watch: Watch) -> bool:
-        """Whether a run that the ledger has not recorded has already made the change that `watch` names.
+        """Whether an unrecorded run, such as a regular run, has already made the change that `watch` names.
 
         `watch` is an item of `replace_triggered_by`: a task, and optionally its loop item and one attribute.
         """
@@ -120,7 +121,8 @@ class RuleRecords:
     def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[LedgerEntry]:
         """Return the entries of the existing resources that the task at `address` manages.
 
-        `key` selects the loop item. It makes no difference which items in `address` were hidden when it was recorded.
+        `key` selects the loop item. An address has the loop items of its includes, which the ledger may store as
+        digests. So addresses are compared with all their items turned into digests.
         """
         digest = self._ledger.codec.item_digest
         if scope not in self._claimed:

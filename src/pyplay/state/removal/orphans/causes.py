@@ -73,7 +73,7 @@ class Causes:
         return [removal.with_advice(cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
 
     def _with_corrected_evidence(self, removal: Removal, scope: ScopeClaims) -> Removal:
-        """Return `removal` so that it does not call a task gone which only has a new address."""
+        """Return `removal`, with `NOT_DECLARED` as its evidence if its task is not gone but has a new address."""
         if removal.advice.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
             return removal.with_advice(evidence=str(Reason.NOT_DECLARED))
         return removal
@@ -92,7 +92,7 @@ class Causes:
         if self._has_new_address(claim, scope):
             return _no_longer_declared(claim)
         role = self._lost_role(claim)
-        if role and not claim.secret:  # its address may hold the secret
+        if role and not claim.secret:  # the role's name is from the address, which may hold the secret
             return f"role {role} was removed from the play"
         return f"{_describe_task(claim)} is no longer in the project"
 
@@ -121,7 +121,7 @@ class Causes:
     def _play_of(self, claim: Claim) -> _PlayContents:
         """Return what the play of `claim` has now."""
         prefixes = (Address(play.address).prefix for play in self._project.loader.plays.values())
-        prefix = next(filter(claim.address.startswith, prefixes), "")  # a play that was renamed may be any
+        prefix = next(filter(claim.address.startswith, prefixes), "")  # "" for a renamed play: search all plays
         if prefix not in self._plays:
             loaded = self._coverage.loaded
             tasks = [task for task in loaded.tasks if task.address.startswith(prefix)]
@@ -143,22 +143,24 @@ class Causes:
         read = _only_variable(evaluation)
         if read is None:
             return ""
+        is_decisive = self._is_dropped_by_variable(entry, claim, evaluation)
+        return _change_of(coverage.portable(read), record) if is_decisive else ""
+
+    def _is_dropped_by_variable(self, entry: LedgerEntry, claim: Claim, evaluation: Evaluation) -> bool:
+        """Whether the task's only variable skips the task, or is a list of packages or items that lost the resource."""
         task = evaluation.task
         if task.loop is None:
             lists_packages = entry.key.kind == "package" and is_template(task.args.get("name"))
-            is_decisive = evaluation.is_skipped or lists_packages
-        elif isinstance(task.loop, str):
-            # The resource may only have a new name, so its loop item must be gone, too.
-            steps = coverage.steps_by_address(claim.host).get(claim.address, ())
-            # Items without a key cannot be told apart, so the item counts as gone only if no step has work to do.
-            if claim.item in NO_KEY:
-                has_lost_item = all(step.verdict is Verdict.NONE for step in steps)
-            else:
-                has_lost_item = all(step.key != claim.item for step in steps)
-            is_decisive = evaluation.is_skipped or has_lost_item
-        else:  # the list is written in the task, and a read record does not show edits of that
-            is_decisive = False
-        return _change_of(coverage.portable(read), record) if is_decisive else ""
+            return evaluation.is_skipped or lists_packages
+        if not isinstance(task.loop, str):  # the list is written in the task, and a read record does not show its edits
+            return False
+        # The loop item must be gone. If it is still there, the resource may only have a new name.
+        steps = self._coverage.steps_by_address(claim.host).get(claim.address, ())
+        if claim.item in NO_KEY:  # items without a key cannot be told apart, so require that no step has work to do
+            has_lost_item = all(step.verdict is Verdict.NONE for step in steps)
+        else:
+            has_lost_item = all(step.key != claim.item for step in steps)
+        return evaluation.is_skipped or has_lost_item
 
 
 def _no_longer_declared(claim: Claim) -> str:
@@ -175,7 +177,11 @@ def _roles_in(addresses: Iterable[str]) -> set[str]:
 
 
 def _only_variable(evaluation: Evaluation) -> Read | None:
-    """Return the read of the user's variable that has decided which resources a task has, if nothing else has."""
+    """Return the read of the one variable that decides which resources a task has, or None if other reads do, too.
+
+    The result is also None for a fact, a magic variable or an include's parameter. Names such as `inventory_hostname`
+    (`CONSTANTS`) are ignored.
+    """
     deciding = evaluation.reads.deciding - evaluation.reads.item_names
     # A group's variable is logged twice, once with its group and once with its file. Count only the second.
     reads = (read for read in deciding if not read.source.startswith(read_log.OF_GROUP))
@@ -193,7 +199,7 @@ def _change_of(now: Read, record: ReadRecord) -> str:
         return ""
     if not now.source:
         return f"the variable `{now.name}` is no longer defined"
-    source = now.source.replace(read_log.EXTRA_VARS, "-e ").strip()
+    source = now.source.replace(read_log.EXTRA_VARS, "-e ").strip()  # `(-e)` becomes `-e`
     if source.startswith("("):  # a source that is recorded without its file, such as `vars_files`
         return f"no longer declared by the variable `{now.name}`"
     if now not in record.reads:

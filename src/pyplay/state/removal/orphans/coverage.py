@@ -74,7 +74,7 @@ class PlanCoverage:
     def replacing(self) -> set[str]:
         """The addresses of the tasks that replace their resources.
 
-        The old resource is removed even if another task uses it, because that task runs before the removal.
+        Their old resources are removed even if another task uses them, because that task runs before the removal.
         """
         return {stable_address(task.address) for task in self.loaded.tasks if asks_for_replacement(task)}
 
@@ -98,7 +98,7 @@ class PlanCoverage:
     def remaining_doubts(
         self, record: ReadRecord | None, sources: str, new_omissions: frozenset[Evaluation]
     ) -> RemainingDoubts:
-        """Like `tasks_with_doubts`, with only the doubts that no experiment settles."""
+        """Like `tasks_with_doubts`, with only the doubts that no experiment settles. See `RemainingDoubts`."""
         from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts  # noqa: PLC0415  # only if there is a doubt
 
         missing_inputs = self._missing(record, sources)
@@ -120,7 +120,7 @@ class PlanCoverage:
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""
-        if address not in self._digests:  # `UncertainTasks` may have loaded more
+        if address not in self._digests:  # `UncertainTasks` may have loaded more tasks since the last call
             tasks = (task for task in self._remover.project.loader.tasks.values() if task.address not in self._digests)
             self._digests |= {task.address: task_digest(task) for task in tasks}
         return self._digests.setdefault(address, "") in record.tasks
@@ -216,7 +216,7 @@ class PlanCoverage:
         return self._existing[host]
 
     def _deciding_address(self, claim: Claim) -> str:
-        """Return the stable address of the task of `claim`, or of the include that has kept the host from it.
+        """Return the stable address of the task of `claim`, or of the include around it that the host did not enter.
 
         The tasks of a skipped include are not loaded, but nobody has deleted them. So the include is evaluated instead.
         """
@@ -226,6 +226,7 @@ class PlanCoverage:
         if include is None or include.content in entered:
             return stable_address(claim.address)
         address = include.address
+        # The include may itself lie inside a skipped one, so move outward to the first that the host evaluated.
         while address not in evaluated and (outer := self.loaded.include_of(address)):
             address = outer.address
         return address
@@ -247,8 +248,8 @@ class PlanCoverage:
         record = self.records.of(entry, claim)
         task_exists = address in self.loaded.addresses
         is_in_play = any(Address(address).is_inside(play) for play in plays)
-        # `regrouped` says that a task such as `add_host` may have changed the groups in that run. The host may then be
-        # missing from the play only because that task has not run for it now.
+        # `regrouped` says that a task such as `add_host` may have changed the groups in the run of `record`. That task
+        # may be what put the host in the play, and may merely not have run in this plan.
         may_have_been_regrouped = record is None or record.regrouped
         if not doubt and not task_exists:
             doubt = self.tasks_with_doubts(record, claim.sources).missing_tasks or self._empty_role
@@ -260,5 +261,6 @@ class PlanCoverage:
             has_record=record is not None,
             is_in_play=is_in_play,
             is_evaluated=address in evaluated or address in self._evaluated_once,
-            has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a doubt
+            # Recorded inventory sources count as the same, since a missing one would have caused a doubt.
+            has_same_sources=bool(claim.sources),
         )

@@ -46,7 +46,8 @@ def with_revocations(
 ) -> tuple[list[Removal], list[Removal]]:
     """Return the `removals` of one machine, preceded by one for each user who stays but has to leave groups.
 
-    The second list has the revocations that lack the evidence to be made. `left_access` reports those memberships.
+    The second list has the memberships that no task declares but that are not revoked, for `left_access` to report.
+    `existing` holds the names that were passed to `--prune-existing`.
     """
     orphans = {removal.key: removal for removal in removals if removal.disposition is not Disposition.RELEASE}
     revocations: dict[Key, Removal] = {}
@@ -61,19 +62,19 @@ def with_revocations(
         if is_protected or not (claims and (added or declared_groups(entry))):
             continue
         is_removed = orphan is not None and orphan.disposition is Disposition.REMOVE
-        is_managed = not (orphan or entry.ended)
+        is_managed = not (orphan or entry.ended)  # a user has `ended` claims if an earlier prune left the account
         if is_removed or (not is_managed and grants_access(remover.ledger, entry)):
-            continue  # the whole account is removed, or is reported
+            continue  # the whole account is removed, or is reported as access that remains
 
         planned = _planned_claims(remover, scope, entry)
         undeclared = _undeclared(scope, entry, planned)
-        # A group that the user has named with `--prune-existing` is revoked even if pyplay has not added it.
+        # A membership that `--prune-existing` names is revoked even if pyplay has not added it.
         revoked = {each for each in undeclared if existing.has_key(LedgerEntry(key=membership_key(entry, each)))}
         if is_managed:
             revoked |= _safe_to_revoke(scope, entry, planned, added)
         elif orphan and orphan.changes:  # restoring the account takes it out of the groups that pyplay has added
             undeclared -= added
-            if revoked:  # the revocation takes the place of that restoration
+            if revoked:  # a revocation replaces the restoration (see below), so it must cover those groups, too
                 revoked |= added
         if revoked:
             revocations[entry.key] = _revocation(remover, scope, entry, claims, revoked)
@@ -112,7 +113,8 @@ def _safe_to_revoke(scope: ScopeClaims, user: LedgerEntry, planned: Sequence[Cla
     if not groups:
         return groups
     conclusive = _conclusive_claims(scope, user, planned, groups)
-    # Some tasks have a doubt. Revoke only the groups that a conclusive task has declared, and no other task may.
+    # If the tasks of some claims have a doubt, revoke a group only if a conclusive claim has declared it, and none of
+    # the claims with a doubt may have.
     if len(conclusive) < len(user.claims):
         groups &= {group for claim in conclusive for group in watched_groups(claim.watched)}
         groups -= _possibly_declared((claim for claim in user.claims if claim not in conclusive), groups)
@@ -131,7 +133,7 @@ def _revocation(
         entry=user,
         claims=(claim,),
         disposition=Disposition.RESTORE,
-        rule=replace(remover.rules.rule(user, claim), roll_back={}),  # those options are for `pyplay undo`
+        rule=replace(remover.rules.rule(user, claim), roll_back={}),  # the `roll_back` options are for `pyplay undo`
         former={**attributes, "groups": sorted(groups_of(attributes) - groups)},
         advice=Advice(evidence=f"will be removed from {', '.join(sorted(groups))}; {why}"),
         revoked=tuple(sorted(groups)),
@@ -165,7 +167,8 @@ def _conclusive_claims(
 def _possibly_declared(claims: Iterable[Claim], groups: set[str]) -> set[str]:
     """Return those of `groups` that `claims` may declare. A task without `append` declares all of them.
 
-    So does a task that has `groups` in `ignore_changes`.
+    So does a task that has `groups` in `ignore_changes`. A claim watches `groups` as a whole if its task has no
+    `append`, and otherwise single memberships such as `groups:adm`.
     """
     declared: set[str] = set()
     for claim in claims:

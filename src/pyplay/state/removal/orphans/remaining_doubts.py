@@ -1,7 +1,8 @@
 """Find the doubts that a plan of an earlier revision cannot settle. See `experiment`.
 
-That plan reads the same hosts, so their state cannot be why only the earlier revision declares a resource. But it can
-be why the current one does not show a resource that it declares:
+An experiment plans the earlier revision against the same hosts as the current one. If only the earlier plan has a
+resource, that normally shows that the user has removed it. But the host's state can also hide a resource that the
+current revision still declares. Here the `copy` is skipped only because the key exists, so the key must not be pruned:
 
     - stat: {path: /etc/app.key}
       register: key
@@ -40,15 +41,16 @@ class RemainingDoubts(UncertainTasks):
     """The tasks that keep a doubt. `new_omissions` are the evaluations that omit more than in the earlier revision.
 
     Attributes:
-        findings: For each evaluation, the addresses of the tasks whose results have gone into it, such as a `stat`.
+        findings: For each evaluation, the addresses of the tasks that contacted a host and whose results it has read,
+            directly or through other variables. In the example above, the `copy` has the `stat` as its finding.
         withheld: The evaluations that have failed, or in which the host's state may have skipped the task or an item.
     """
 
-    counts_state = False
+    counts_state = False  # reading the host's state is no doubt in itself; `_is_withheld` finds where it matters
 
     def __init__(self, *args: Any, new_omissions: Collection[Evaluation], **options: Any) -> None:
         self._new_omissions = new_omissions
-        self._state_variables: set[str] = set()
+        self._state_variables: set[str] = set()  # the variables whose values depend on the host's state
         self._findings_by_variable: defaultdict[str, set[str]] = defaultdict(set)
         self._include_items: dict[tuple[str, str], set[str]] = {}  # findings, by address and loop variable
         self.findings: dict[Evaluation, set[str]] = {}
@@ -63,6 +65,7 @@ class RemainingDoubts(UncertainTasks):
         self._follow_state(evaluation)
         earlier_doubt = doubts.about(evaluation.vars_files, play)
         doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
+        # First find only the doubt from missing inputs. `_is_withheld` deals with failures.
         doubt = self._doubt_of(evaluation._replace(unfinished=None), doubt_about)
         spreads = bool(doubt)
         if self._is_withheld(evaluation):
@@ -84,19 +87,23 @@ class RemainingDoubts(UncertainTasks):
     def _is_withheld(self, evaluation: Evaluation) -> bool:
         """Whether a failure or the host's state may have kept the task from declaring a resource."""
         task = evaluation.task
-        findings = self.findings[evaluation]
         if evaluation.unfinished in (Verdict.FAILURE, Verdict.CONTINGENT):
             return True
         if task.kind is TaskKind.META:
             return self._has_state(evaluation.reads.deciding)
         if evaluation.is_skipped or evaluation.reads.false_conditions:
-            guards = evaluation.reads.guards
-            # A condition that reads the loop item depends on all that the loop has read. So does an empty loop, which
-            # has no false condition.
-            depends_on_items = not guards or LOOP_ITEM in guards
-            has_findings = findings if depends_on_items else self._findings_in(guards, task)
-            return bool(has_findings) or self._has_state((*guards, *self._recorded_reads(evaluation)))
-        return bool(findings) and task.kind in INCLUDES and task.loop is None  # a result has chosen the file
+            return self._is_skipped_by_state(evaluation)
+        # An include that ran may have chosen its file by a result from the host.
+        return bool(self.findings[evaluation]) and task.kind in INCLUDES and task.loop is None
+
+    def _is_skipped_by_state(self, evaluation: Evaluation) -> bool:
+        """Whether the host's state may be why the task, or one of its loop items, was skipped."""
+        guards = evaluation.reads.guards  # what the false conditions have read
+        # If a false condition reads the loop item, all reads of the loop count. They also count if the task was skipped
+        # because its loop is empty, in which case there are no guards.
+        depends_on_items = not guards or LOOP_ITEM in guards
+        findings = self.findings[evaluation] if depends_on_items else self._findings_in(guards, evaluation.task)
+        return bool(findings) or self._has_state((*guards, *self._recorded_reads(evaluation)))
 
     def _has_state(self, reads: Iterable[Read]) -> bool:
         return any(map(self._is_state, reads))
@@ -111,6 +118,7 @@ class RemainingDoubts(UncertainTasks):
         """Return the addresses of the tasks whose results have gone into the `reads` of `task`."""
         names = {read.name.removeprefix("ansible_facts.") for read in reads if read.kind == VARIABLE}
         findings = set[str]().union(*(self._findings_by_variable[name] for name in names))
+        # Inside a looped include, the loop variable carries the findings of the include's loop.
         for (include, loop_variable), of_items in self._include_items.items():
             if loop_variable in names and task.address.startswith(include):
                 findings |= of_items

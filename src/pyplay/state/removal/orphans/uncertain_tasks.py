@@ -41,6 +41,7 @@ _UNFINISHED = {
     Verdict.UNDECIDED: Reason.UNDECIDED,
     Verdict.CONTINGENT: "the task runs only after a failure",
 }
+_VARIABLE_LAYERS = ("set_facts", "include_vars")  # the `layer` of an action that sets variables, as opposed to facts
 _ONLY_IF_NOTIFIED = "the handler runs only when notified"
 _NOT_TARGETED = "the play does not target the host now, but may later, because {}"
 
@@ -82,7 +83,7 @@ class UncertainTasks:
         missing_tasks: Why the project may lack tasks that nobody has deleted, or "".
     """
 
-    counts_state = True
+    counts_state = True  # whether reading the host's state causes a doubt; `RemainingDoubts` turns this off
 
     def __init__(
         self,
@@ -100,6 +101,8 @@ class UncertainTasks:
         self._loaded = loaded
         self._limit = limit
         doubts = Doubts(project, trace, missing_inputs, limit, counts_state=self.counts_state)
+        # The doubts that have spread so far: to single `variables` or `all_variables`, to the `groups`, and to the host
+        # `patterns` of plays. Users see only one doubt, so `doubts.groups or new` keeps the first that was found.
         self._doubts = doubts
         self._recorded_conditions = missing_inputs.conditions
         self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
@@ -160,8 +163,8 @@ class UncertainTasks:
     def _doubt_groups_elsewhere(self) -> None:
         """Doubt the groups if a task could have changed them on a host that `--limit` excludes.
 
-        Only `add_host` can bring another host into a play. `group_by` moves the host that runs it, and an include that
-        cannot be read is no evidence of either.
+        An `add_host` there could bring any host into a play, so it casts doubt on all `groups`. A `group_by` moves only
+        the host that runs it. That, or an include that cannot be read, sets only `regrouping` (see `about_leaving`).
         """
         doubts = self._doubts
         for task in self._loaded.tasks:
@@ -195,7 +198,7 @@ class UncertainTasks:
             self._doubt_fallbacks(evaluation, doubt_about)
 
     def _doubt_fallbacks(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> None:
-        """Doubt the variables that the tasks of an include set, if it may have run only because an input is missing.
+        """If an include may have run only because an input is missing, doubt the variables that its tasks set.
 
         `when: port is undefined` may be true only because `-e port=…` was forgotten.
         """
@@ -207,7 +210,7 @@ class UncertainTasks:
                 self._pass_on(inside, doubt_about_entering, doubts_unnamed=False)
 
     def _spread(self, evaluation: Evaluation, doubt: str) -> None:
-        """Pass `doubt` on to the variables and groups that the task sets, or that the tasks which it controls do."""
+        """Pass `doubt` on to the variables and groups that the task sets, or the tasks that it includes or cuts off."""
         task = evaluation.task
         doubts = self._doubts
         affected = [task]
@@ -223,7 +226,7 @@ class UncertainTasks:
         self._pass_on(affected, doubt, doubts_unnamed=evaluation.unfinished is not Verdict.CONTINGENT)
 
     def _doubt_included_variables(self, include: Task, doubt: str) -> None:
-        """Pass the `doubt` of `include` on to the variables of its public roles, or to all if it cannot be read."""
+        """Pass `doubt` on to the variables of a `public` role, and to all variables if `include` cannot be read."""
         doubts = self._doubts
         itself, *inside = self._includes.with_included(include)
         if include.args.get("public"):
@@ -237,7 +240,8 @@ class UncertainTasks:
     def _pass_on(self, tasks: Iterable[Task], doubt: str, *, doubts_unnamed: bool = True) -> None:
         """Doubt the variables and groups that `tasks` set.
 
-        An `include_vars` or `group_by` does not name its variables. With `doubts_unnamed`, it casts doubt on all.
+        An `include_vars` or `group_by` does not name its variables. With `doubts_unnamed`, such a task casts doubt on
+        all variables.
         """
         doubts = self._doubts
         for task in tasks:
@@ -257,7 +261,7 @@ class UncertainTasks:
             return _UNFINISHED[evaluation.unfinished]
         traits = traits_of(task.resolved_action)
         # A `run_once` task that sets variables runs on the first host, and `--limit` may have made that another one.
-        sets_variables = traits.layer in ("set_facts", "include_vars") or traits.regroups
+        sets_variables = traits.layer in _VARIABLE_LAYERS or traits.regroups
         if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
             return self._limit
         recorded = self._recorded_reads(evaluation)
@@ -316,6 +320,11 @@ class UncertainTasks:
             if doubt and evaluation.task not in self._loaded.handlers:
                 has_run = not (evaluation.is_skipped or evaluation.unfinished)
                 yield _Candidate(evaluation.task, doubt, has_run)
+        yield from self._unevaluated_candidates(host)
+
+    def _unevaluated_candidates(self, host: str) -> Iterator[_Candidate]:
+        """Yield the handlers, and the tasks that `host` has not evaluated although another run might."""
+        evaluations = self._trace.by_host.get(host, {})
         plays = self._plan.hosts.get(host, HostPlan()).plays
         entered = entered_by(evaluations)
         role_uses = {_role_use(evaluation.task) for evaluation in evaluations.values()}
@@ -326,7 +335,7 @@ class UncertainTasks:
                 if is_in_play or self._doubts.patterns[task.play_id]:
                     yield _Candidate(task, _ONLY_IF_NOTIFIED)
             elif task.address in evaluations or task.kind is TaskKind.META:
-                continue  # it was dealt with above, or manages nothing
+                continue  # `_candidates` deals with evaluated tasks, and a meta task manages nothing
             # Another host has run this task for all, or might have done so without `--limit`.
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
                 yield _Candidate(task, self._doubt_of_run_once(task))
@@ -337,7 +346,8 @@ class UncertainTasks:
             # is listed twice, since such a role runs once.
             elif task.role is None or _role_use(task) not in role_uses:
                 include = self._loaded.include_of(task.address)
-                # If the host has not entered its file, the task has a doubt only if the include itself has one.
+                # A task in a file (`include.content`) that the host did not enter normally gets its doubt, if any,
+                # from the include. After a failure or an early end, the host may not have reached that include.
                 if include is None or include.content in entered or was_cut_short:
                     yield _Candidate(task, Reason.NOT_REACHED)
 
@@ -358,7 +368,7 @@ def _doubt_about_imports(loaded: LoadedTasks) -> str:
 
 def _loads_any_name(task: Task) -> bool:
     """Whether `task` sets variables whose names cannot be told from its text, as `include_vars` does."""
-    is_loader = traits_of(task.resolved_action).layer in ("set_facts", "include_vars")
+    is_loader = traits_of(task.resolved_action).layer in _VARIABLE_LAYERS
     return is_loader and task.kind not in INCLUDES and sets_any_name(task)
 
 

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.steps import Step
     from pyplay.state.removal.replacements.inputs import ReplacementInputs
 
-_NAMING_OPTIONS = frozenset({"all", "dest", "path", "name"})
+_NAMING_OPTIONS = frozenset({"all", "dest", "path", "name"})  # the items of `ignore_changes` that cover a name
 
 
 class RenamedResources:
@@ -58,14 +58,15 @@ class RenamedResources:
             return None
         orphans = {orphan.key.id: orphan for orphan in self._inputs.orphans.get(scope, ())}
         notes: list[str] = []
-        leaving: dict[ResourceId, Removal] = {}
+        leaving: dict[ResourceId, Removal] = {}  # the old resources that the task may give up
         for entry in old:
             if why := self._reason_to_keep(number, orphans.get(entry.key.id)):
                 notes.append(f"the task's previous {describe(entry)} is not removed: {why}")
             else:
                 leaving[entry.key.id] = orphans[entry.key.id]
 
-        # An old resource goes with the orphans inside it. With `destroy: false`, it only leaves the ledger.
+        # Removing an old resource also removes the orphans that are inside it or came along with it. With
+        # `destroy: false`, the old resource is only forgotten.
         may_destroy = step.lifecycle.get("destroy") is not False
         removed = [orphan for orphan in leaving.values() if orphan.changes and may_destroy]
         forgotten = [_forget(orphan) for orphan in leaving.values() if not (orphan.changes and may_destroy)]
@@ -75,7 +76,8 @@ class RenamedResources:
 
         remaining = (orphan for name, orphan in orphans.items() if name not in all_removed)
         dependents = [orphan for orphan in remaining if _needs_one_of(orphan, all_removed)]
-        # An orphan that needs the old resource blocks the replacement, unless its own task may replace it too.
+        # An orphan that needs the old resource blocks the replacement, unless the orphan's task still has a step
+        # in the plan. That step may replace the orphan, too.
         for dependent in dependents:
             if dependent.claim.claimant not in self._step_counts:
                 note = f"nothing is replaced: the orphan {describe(dependent.entry)} needs the old resource"
@@ -89,7 +91,7 @@ class RenamedResources:
         elif create_first or why_last or not removed:
             change = Change.CREATE_THEN_REMOVE
         else:
-            change = Change.REPLACE
+            change = Change.REPLACE  # remove first, then create
         removed_kinds = {orphan.key.kind for orphan in removed}
         replacing = [resource.id for resource in new if resource.id.kind in removed_kinds]
         return Replacement(resources=frozenset(replacing), change=change, removals=own_removals, notes=tuple(notes))
@@ -100,7 +102,7 @@ class RenamedResources:
         If the task itself has `create_before_destroy`, no reason is needed, and the result is "".
         """
         step = self._steps[number]
-        if SPREAD_FROM in step.lifecycle and removals:
+        if SPREAD_FROM in step.lifecycle and removals:  # see `replacing.spread`
             return f"the task inherits {CREATE_FIRST} from '{step.lifecycle[SPREAD_FROM]}'"
         if step.lifecycle.get(CREATE_FIRST):
             return ""
@@ -148,10 +150,11 @@ class RenamedResources:
         is_removable = orphan.disposition is Disposition.REMOVE or (
             orphan.has_destroy_false and orphan.disposition is Disposition.FORGET
         )
-        # Loop items with an empty or repeated label cannot be told apart, so the old resource may be another item's.
+        # Loop items with an empty label (`[]`) or a repeated one cannot be told apart. The old resource may then
+        # belong to another item.
         is_unlabelled = "[]" in step.address + step.key or self._step_counts[self._tasks[number]] > 1
         ignores_name = not _NAMING_OPTIONS.isdisjoint(step.lifecycle.get("ignore_changes", ()))
-        reasons = {
+        reasons = {  # each message with its condition; the first that applies is returned
             "another task may manage it": orphan.disposition is Disposition.RELEASE,
             "the task needs an id or a unique name": not self._inputs.is_named(step.address),
             "no_log hides which loop item created it": step.private and self._inputs.loops(step.address),
@@ -167,6 +170,7 @@ def _claimed_in(inputs: ReplacementInputs, scope: str) -> Mapping[tuple[str, ...
 
 
 def _needs_one_of(orphan: Removal, resources: Collection[ResourceId]) -> bool:
+    """Whether `orphan` needs one of `resources`. It does not count if it only loses some of its claims (`RELEASE`)."""
     return orphan.disposition is not Disposition.RELEASE and any(need in resources for need in orphan.entry.needs)
 
 

@@ -114,7 +114,7 @@ class _TaskIndex:
 def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Sequence[Removal]) -> Plan:
     """Return `plan` with the removals that its replacements need. Raises AuthorError.
 
-    An old resource may also be listed in `orphans`. Its removal is then taken from there.
+    An old resource may also be listed in `orphans`. The replacement then reuses that removal.
     """
     tasks = _TaskIndex(remover.project)
     hosts = dict(plan.hosts)
@@ -122,7 +122,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     entries = lru_cache(8)(remover.ledger.entries)
     inputs = ReplacementInputs(
         stack=basis.stack,
-        # The entries of a `void` scope may describe another machine, so nothing is removed because of them.
+        # `void` has the scopes whose entries may describe another machine. Such entries must not cause a removal.
         entries=lambda scope: {} if scope in basis.void else entries(scope),
         orphans=by_scope(orphans),
         rules=remover.rules.rule,
@@ -139,7 +139,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
 
 
 def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
-    """Return `plan` with its replacements updated from the probed `removals`. Raises ProtectedError."""
+    """Return `plan` with its replacements updated from `removals`, tried in check mode. Raises ProtectedError."""
     probed = {removal.key: removal for removal in removals}
     hosts = dict(plan.hosts)
     errors: list[Diagnostic] = []
@@ -224,7 +224,8 @@ def _check_replacement(
         )
         # A resource that `destroy: false` leaves on the host needs no protection.
         if removal.changes or not any(claim.lifecycle.get("destroy") is False for claim in claims):
-            # No stack is named below, so `planned_rules` can only add protection. `claims` already have the new rules.
+            # The replacing step's own `prevent_destroy` protects the old resource, too. With `stack=""`, its rules
+            # override no claim, and so can only add protection.
             planned_rules = {removal.key: [step.lifecycle]} if step.lifecycle.get(PREVENT_DESTROY) else {}
             protections = Protections({removal.key: replace(removal.entry, claims=claims)}, planned_rules, stack="")
             yield from protections.against(removal.key, f"'{step.name}' at {step.place} would replace")
@@ -248,7 +249,7 @@ def choose_replacements(
             scope = key_of(host, step, step.managed[0]).scope
             if chosen is not None:  # the step has requested a forced replacement
                 chosen = forced.replacement(number, scope, chosen)
-            if chosen is None or not chosen.removes_first:
+            if chosen is None or not chosen.removes_first:  # nothing is recreated, so look for a renamed resource
                 chosen = _combine(chosen, renamed.replacement(number, scope))
         if chosen is not None:
             chosen_removals.update(dict.fromkeys((removal.key for removal in chosen.removals), chosen.change))

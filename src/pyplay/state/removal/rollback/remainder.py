@@ -1,4 +1,11 @@
-"""List the changes that a rollback has not reverted, with the reasons. All but by-products make it fail."""
+"""List the changes that a rollback has not reverted, with the reasons.
+
+Each is a `Leftover`, and makes the rollback fail unless it is a harmless by-product, such as a backup file.
+
+A `Goal` describes one resource that the release changed. Its `state` has the attributes to restore, or is None if the
+resource did not exist before. `planned` is the plan of the earlier revision, and `planned.uses` has the steps of that
+plan by the resource that they manage.
+"""
 
 from __future__ import annotations
 
@@ -76,8 +83,8 @@ def unrecorded(goals: Iterable[Goal], emptied: Iterable[Goal], planned: Revision
 
 
 def _keeps_recursive_change(goal: Goal, planned: RevisionPlan) -> bool:
-    """Whether a task with `recurse` changed owners or modes, and no such task of the revision sets them all again."""
-    if not any("recursive" in each for each in goal.undo_data):
+    """Whether a task with `recurse` changed owners or modes, and the revision does not recursively reset them all."""
+    if not any("recursive" in each for each in goal.undo_data):  # this key marks a change below the directory
         return False
     changed = {each for record in goal.records for each in record.entry.claims[0].watched}
     repeated = (use for use in planned.uses.get(goal.key, ()) if (use.step.arguments or {}).get("recurse"))
@@ -115,7 +122,8 @@ def unmet_settings(remover: Remover, settings: Sequence[Removal]) -> Iterator[Le
     states = read_states(remover, {each.key: each.claim for each in settings})
     for each in settings:
         state, former = states.get(each.key), each.former
-        differs = former.items() - (state or {}).items() if former else state  # without `former`, it must be gone
+        # Without a `former` state, the file is restored only if it no longer exists.
+        differs = former.items() - (state or {}).items() if former else state
         if each.key not in states or differs:
             name = f"what the task '{each.claim.shown_name}' changed in {each.entry.label}"
             yield Leftover(each.claim, name, "the revision's task did not restore that file")
@@ -126,7 +134,9 @@ def created_files(
 ) -> Iterator[Leftover]:
     """Read the files that commands and third-party modules have created, and yield those that remain.
 
-    `records` are those of the release, and of the runs `rollbacks`. The files in `known` are named elsewhere.
+    `records` has the changes of the release and of its rollbacks, whose run names are in `rollbacks`. The files in
+    `known` are omitted, because they are reported elsewhere.
+
     A file is a by-product if the revision writes it as well, or if its task creates new files in every run, as
     `ufw reset` does with its backups.
     """
@@ -170,7 +180,8 @@ def unmet_goals(
 ) -> Iterator[tuple[Goal, str]]:
     """Read the hosts after the rollback `run`, and yield those of `goals` that they do not meet, each with a reason.
 
-    The hosts have confirmed the reverts of the resources in `restored`.
+    The hosts have confirmed the reverts of the resources in `restored`. Only a goal that `is_visible` is read, since
+    the attributes of the others, such as a database password, would not show the change.
     """
     scopes = {goal.key.scope for goal in goals}
     entries = {key: entry for scope in scopes for key, entry in remover.ledger.entries(scope).items()}
@@ -179,11 +190,11 @@ def unmet_goals(
     states = read_states(remover, {target: visible[key] for key, target in targets.items()} | visible)
     scopes_with_removals = {goal.key.scope for goal in goals if goal.state is None and goal.key in restored}
     for goal in goals:
-        if goal.key not in states:  # it cannot be read
+        if goal.key not in states:  # the goal is not visible, or reading it failed
             is_met = goal.key in restored or (not goal.is_visible and _is_set_again(goal, entries, planned, run))
         elif states[goal.key] is None and goal.key in restored and goal.records[0].previous is None:
-            # It is missing after its revert, and the ledger never had it before. That is fine if the rollback has
-            # removed something else there, since the file may have belonged to a removed package.
+            # The resource is missing after its revert, and had no ledger entry before the release. It may have belonged
+            # to a package that the rollback removed, so accept this if the rollback removed anything in that scope.
             is_met = goal.key.scope in scopes_with_removals or goal.state is None
         else:
             is_met = planned.is_met(goal, states[goal.key])
@@ -208,7 +219,7 @@ def _difference(goal: Goal, states: Mapping[Key, Attributes | None]) -> str:
 def _declared_targets(
     keys: Iterable[Key], entries: Mapping[Key, LedgerEntry], planned: RevisionPlan
 ) -> Iterator[tuple[Key, Key]]:
-    """Yield each link among `keys` with its target, if the revision makes that."""
+    """Yield each link among `keys` with its target, if a task of the revision declares that target present."""
     for key in keys:
         link_target = entries[key].link_target if key in entries else None
         if not link_target:
