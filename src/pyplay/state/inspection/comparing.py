@@ -61,7 +61,8 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     key = entry.key
     reading = Reading.of(entry)
     not_probed = answer.unprobed.get(key)
-    # The apply may have failed to read it too. So this failure does not make the check incomplete (`missed`).
+    # `is_unmet` is also set if the repeated call already failed when the apply ended. Failing to probe the resource now
+    # therefore does not make the drift check incomplete (`missed`).
     if not_probed and reading.is_unmet:
         not_probed = not_probed._replace(missed=False)
     if entry.version != answer.versions[key]:
@@ -77,6 +78,7 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     else:
         reason = _reason_with_reading(ledger, entry, reading, answer)
     is_gone = observed is None
+    # The top of a tree still exists, so compare its files. An archive or checkout is gone if none of them is left.
     if key in answer.trees and observed is not None and EXISTS not in names:
         manifest = manifest_of(entry, ledger.content) or {}
         states = answer.trees[key].states
@@ -118,8 +120,8 @@ def _reason_with_reading(ledger: Ledger, entry: LedgerEntry, reading: Reading, a
 def _reason_without_reading(ledger: Ledger, entry: LedgerEntry, answer: MachineState, *, has_names: bool) -> str:
     """Return what the repeated calls of `entry` would change, or "". `has_names` says that attributes have drifted."""
     new_differences = _new_differences(ledger, entry, answer)
-    # An older pyplay did not record which differences the user accepted. Without an `override`, all of them count as
-    # accepted. With one, only those that it lists do.
+    # `entry.accepted` says that the user has accepted drift, and `override` lists the accepted differences. An older
+    # pyplay stored no such list, so if there is none, every difference counts as accepted.
     is_accepted = entry.accepted and not (new_differences and entry.override)
     would_change = entry.key in answer.unmet and not is_accepted
     if not has_names and not would_change:

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.state.inspection.run_times import Visit
     from pyplay.state.inspection.unmanaged import Change
 
-_INIT_LINK = re.compile(r"/etc/(?:rc\.d/)?rc.\.d/[SK]\d+(.*)")
+_INIT_LINK = re.compile(r"/etc/(?:rc\.d/)?rc.\.d/[SK]\d+(.*)")  # as `/etc/rc2.d/S01nginx`; it captures `nginx`
 
 
 @dataclass(slots=True)
@@ -78,7 +78,10 @@ class Attribute(NamedTuple):
         return cls("groups", detail) if kind == "member" else cls(detail or EXISTS)
 
     def is_managed(self, watched: Collection[str]) -> bool:
-        """Whether it is among the `watched` attributes, which tasks manage. `expires` never is: it covers several."""
+        """Whether it is among the `watched` attributes, which tasks manage.
+
+        The item `expires` combines several expiry settings, so it never counts as managed.
+        """
         return self.name != "expires" and (self.name in watched or MEMBERSHIP + self.group in watched)
 
     def has_drifted(self, names: Collection[str]) -> bool:
@@ -109,13 +112,14 @@ def _names_of(change: Change) -> list[str]:
 def take_side_effects(changes: Iterable[Change], drifted: Sequence[Compared]) -> list[Change]:
     """Add to the `drifted` resources the `changes` that their drift includes, and return the others.
 
-    A package keeps its change, since only `causes` knows what came with it.
+    The change of a package is always returned, since only the module `causes` knows what was installed with it.
     """
     by_name = {name: each for each in drifted for name in (subject_of(each.entry), *each.files)}
     services = [each for each in drifted if each.entry.key.kind == "service"]
     changes = list(changes)
     links = {change.name: each for each in services for change in _links_of(each, changes)}
     causes = {change.name: links.get(change.name) or _drift_behind(change, by_name) for change in changes}
+    # If the drift includes a key, it also includes the change that this key has made to its `authorized_keys` file.
     key_files = {source_of(name): cause for name, cause in causes.items() if cause and name.startswith("key:")}
     others: list[Change] = []
     for change in changes:
@@ -146,7 +150,7 @@ def _drift_behind(change: Change, drifted: dict[str, Compared]) -> Compared | No
     if cause is not None:
         return cause
     if change.name.startswith("key:"):
-        # The file as a whole has drifted, or a task with `exclusive` would remove the key.
+        # The key's file has drifted as a whole, or a task with `exclusive` would remove the key (it has a `reason`).
         of_file = (drifted.get(source_of(name)) for name in names)
         whole = (each for each in of_file if each and (each.entry.key.kind == "path" or each.comparison.reason))
         cause = next(whole, None)
@@ -157,7 +161,8 @@ def _container_of(change: Change, drifted: dict[str, Compared]) -> Compared | No
     """Return the drifted directory or user whose creation or deletion includes `change`."""
     kind, _, name = change.subject.partition(":")
     if kind in ("group", "key"):
-        containers = [f"user:{name if kind == 'group' else change.state.version}"]
+        user = name if kind == "group" else change.state.version  # the user with the group's name, or the key's user
+        containers = [f"user:{user}"]
     else:
         parts = change.name.split("/")
         containers = ["/".join(parts[:length]) for length in range(2, len(parts))]
@@ -179,6 +184,7 @@ def _links_of(service: Compared, changes: Iterable[Change]) -> list[Change]:
     links = [change for change in changes if change.state.type == stat.S_IFLNK]
     of_systemd = [link for link in links if link.name.startswith("/etc/systemd/")]
     named = [link for link in of_systemd if posixpath.basename(link.name) == unit]
+    # The `content` of a link is a digest of its target. A link to /dev/null only masks the unit.
     targets = {link.state.content for link in named if link.state.version != "/dev/null"}
     script = unit.removesuffix(".service")
     of_init = [link for link in links if (match := _INIT_LINK.fullmatch(link.name)) and match[1] == script]
@@ -230,14 +236,15 @@ def _is_declared_item(change: Change, entry: LedgerEntry | None, accounts: dict[
     """Whether a task declares `change`. `accounts` has the verb of each account created or deleted as declared."""
     kind, _, name = change.subject.partition(":")
     if kind == "package":
-        return False  # see `causes`
+        return False  # `causes.PackageCauses` decides that
     if kind not in ("user", "group"):
         return _has_declared_existence(change, entry)
     watched = {attribute for claim in (entry.claims if entry else ()) for attribute in claim.watched}
     if kind == "user" and Attribute.of(change).is_managed(watched):
         return True
+    # By default, a new account gets no extra group, and neither a usable password nor root's ID (the origin "access").
     if change.verb == "created" and (change.name.startswith("member:") or change.state.origin == "access"):
-        return False  # a new account gets no extra group, usable password or root's ID by default
+        return False
     # The rest comes and goes with a declared account: its fields, and the group that is named after a user.
     return change.verb in (accounts.get(change.subject), accounts.get(f"user:{name}"))
 
@@ -254,7 +261,8 @@ def grouped(changes: Iterable[Change]) -> list[Finding]:
     contents |= {source_of(name): each for name, each in findings.items() if each.kind == "key"}
     if account := next((each for each in findings.values() if each.kind == "user"), None):
         contents |= dict.fromkeys(("/etc/shadow", "/etc/gshadow"), account)
-    # A directory sorts before its files. So if its file is merged next, the directory's changes move along.
+    # In sorted order, a directory is merged into its file's finding before that one is merged into another. The
+    # directory's changes then move with it.
     for name in sorted(findings):
         if main := _main_finding(findings[name], findings, contents):
             merged = findings.pop(name)

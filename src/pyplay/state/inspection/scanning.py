@@ -52,7 +52,7 @@ def becomes_root(route: JsonObject) -> bool:
 def scanning_route(routes: Iterable[JsonObject]) -> JsonObject | None:
     """Return the route on which to scan a machine that tasks reach on `routes`: root's, or else the login user's.
 
-    A process of another user would keep a later task from deleting that user.
+    The scan never becomes any other user, because its process would keep a later task from deleting that user.
     """
     best = max(reversed([route for route in routes if route]), key=becomes_root, default=None)
     return best if best is None or becomes_root(best) else login_route(best)
@@ -97,7 +97,8 @@ class Contents(NamedTuple):
         too_large: Those that exceed the limits.
         problems: A phrase for each thing that is not watched.
         times: The change times of files and packages.
-        rewritten: For files that have changed since an earlier scan, their former digest and how they have changed.
+        rewritten: For files that have changed since an earlier scan, their former digest and how they have changed:
+            "replaced", "overwritten" or "" (see `remote.file_watch`).
     """
 
     manifest: Manifest
@@ -118,7 +119,8 @@ class Contents(NamedTuple):
         """Return the latest time at which the file or item `name` may have changed, or 0 if that is unknown."""
         path = name if name in self.times else source_of(name)
         if name.startswith("key:") and path not in self.times:  # its account is gone
-            path = source_of("user:")
+            path = source_of("user:")  # the file that lists the accounts
+        # A deleted file has no time, so use that of the nearest directory above it.
         while path not in self.times and path != posixpath.dirname(path):
             path = posixpath.dirname(path)
         return self.times.get(path, 0)
@@ -141,6 +143,7 @@ class Scan(NamedTuple):
         """Return the decoded reports. Raises RunnerError if they are invalid."""
 
         def keyed(digest: str) -> str:
+            """Hash the host's `digest` again with the ledger's key. An empty one stays empty."""
             return digest and codec.short_digest(digest.encode())
 
         with decoding():
@@ -156,6 +159,7 @@ class Scan(NamedTuple):
                 times[path] = float(changed)
             for name, (digest, label, origin) in of_items["items"].items():
                 files[name] = FileState(ITEM, 0, 0, 0, keyed(digest), str(label), str(origin))
+            # `closed` has the prefixes of the paths whose state is unknown, such as `/etc/ssl/`.
             roots, closed = (tuple(map(str, of_files[name] + of_items[name])) for name in ("roots", "closed"))
             missing, too_large = (tuple(map(str, of_files[name])) for name in ("missing", "too_large"))
             problems = [_TOO_LARGE.format(path) for path in too_large] + list(map(str, of_items["problems"]))

@@ -50,8 +50,10 @@ class Observation(NamedTuple):
         ignored = ignored_attributes(self.call, self.resource)
         old = without(self.state, ignored)
         new = without(now, ignored)
+        # `side_by_side` marks a package of which several versions are installed, such as the kernel. A plan of pyplay
+        # 0.4 shows a second version as a creation, without that mark. The task's own check compares such a package.
         if "side_by_side" in (new or ()) and "side_by_side" not in (old or ()):
-            return []  # a plan of pyplay 0.4 shows a second kernel as a creation; the task's own check compares it
+            return []
         if old is None:
             lines = [] if new is None else ["created since the plan"]
         elif new is None:
@@ -67,7 +69,7 @@ class Observation(NamedTuple):
         return resource_name(self.resource.id.kind, self.resource.id.without_digest)
 
     def needs_probe_despite(self, current: Resource) -> bool:
-        """Whether the attributes in `current` do not show if the task still has its planned work, so a probe must.
+        """Whether a probe is needed, because `current` does not show if the task still has its planned work.
 
         For example, a task appends a user to a group, and the user's groups have changed since the plan. Only the
         module knows whether that concerns the task's own group.
@@ -85,7 +87,9 @@ class Observation(NamedTuple):
     def is_done_in(self, now: Mapping[str, Any] | None) -> bool:
         """Whether the planned change has been made already, according to the attributes `now`."""
         after = self.resource.after
-        if self.resource.change is Change.READ:  # the `creates` or `removes` of a command that was to run
+        # This is the path in a command's `creates` or `removes`. If the command was to run, any difference means that
+        # its work is done: the path has appeared or gone.
+        if self.resource.change is Change.READ:
             return self.step.counts_as_work
         if not self.resource.changes or now is None or after is None:
             return self.resource.changes and now == after
@@ -143,15 +147,15 @@ def planned_contents_of(resource: Resource, planned_at: float) -> Mapping[str, A
         return None
     if resource.contents:
         return resource.contents
-    writes_whole_tree = f"{resource.id.identity}/" in resource.writes
+    writes_whole_tree = f"{resource.id.identity}/" in resource.writes  # a trailing slash stands for the whole tree
     return {"since": planned_at} if writes_whole_tree else None
 
 
 def may_follow_other_hosts(step: Step) -> bool:
     """Whether the apply's work on another host may give `step` any other result than planned.
 
-    That is possible for a read, and for a third-party module. A built-in change, such as that of a file, can only turn
-    out to be made already.
+    For example, a restart on another host moves a cluster's leader. That may affect a read, which has an `answer`, or a
+    third-party module. A built-in change, such as that of a file, can only turn out to be made already.
     """
     return step.follows_other_hosts and (step.answer is not None or traits_of(step.action).is_third_party)
 

@@ -10,8 +10,8 @@
 A guarded task that is skipped has done its work, so a plan does not report it as dropped (see `changed_actions`). A
 guarded task that runs is not routine, so a plan lists it (see `standing_steps`).
 
-The evidence is what each condition and loop really read (see `recording.worker.task_reads`). An *observed* variable is
-a registered result, a fact that a module other than `setup` returns, or a variable that is derived from one of those.
+The evidence is what each condition and loop really read (see `recording.worker.task_reads`). A state variable is a
+registered result, a fact that a module other than `setup` returns, or a variable that is derived from one of those.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class Guard(NamedTuple):
     """What the conditions and the loop of a task, and of the includes around it, depend on.
 
     Attributes:
-        reads_state: They read an observed variable.
+        reads_state: They read a state variable.
         follows_change: A change in this plan may affect such a variable.
         reads_own_name: They read the name of the host, and so may select one.
         reads_play_hosts: They depend on which hosts take part, as `run_once` does. `--limit` changes that.
@@ -75,9 +75,9 @@ class Guards:
         self.by_host: defaultdict[str, dict[str, Guard]] = defaultdict(dict)
         self._changed_hosts = set(pending_hosts)  # the hosts on which a resource has changed so far
         self._pending_hosts = pending_hosts
-        # By observed variable, the hosts on which a change of this plan may affect it. The fact `ansible_local` counts
-        # as observed from the start, because it comes from the host's `facts.d`.
-        self._observed: dict[str, set[str]] = {"local": set()}
+        # By state variable, the hosts on which a change of this plan may affect it. The fact `ansible_local` is a state
+        # variable from the start, because it comes from the host's `facts.d`.
+        self._state_variables: dict[str, set[str]] = {"local": set()}
         self._includes: defaultdict[str, dict[str, Guard]] = defaultdict(dict)  # by host and stable address
 
     def guard_of(self, task: Task, result: TaskResult) -> Guard:
@@ -98,7 +98,7 @@ class Guards:
         return guard
 
     def add(self, task: Task, result: TaskResult, guard: Guard, steps: Sequence[Step]) -> None:
-        """Record the `guard` and `steps` of `result`, and the observed variables that it sets."""
+        """Record the `guard` and `steps` of `result`, and the state variables that it sets."""
         host = result.host
         address = stable_address(task.address)
         evaluated = self.by_host[host]
@@ -109,22 +109,23 @@ class Guards:
         traits = traits_of(task.resolved_action)
         if traits.is_set_fact:
             derived = guard.joined(self._guard_from(reads_of(result).deciding, host))
-            if derived.reads_state:  # even if it is skipped, since its variables then keep their defaults
-                self._observe(task, result, {*names_set_by(result), *task.args}, is_affected=derived.follows_change)
+            # If the task was skipped, `task.args` still names its variables: the state has left them at their defaults.
+            if derived.reads_state:
+                self._mark(task, result, {*names_set_by(result), *task.args}, is_affected=derived.follows_change)
         elif task.register or not (traits.gathers_facts or traits.is_include_vars):
-            # The task sets observed variables. The plan knows the result of a settled read, so an earlier change cannot
+            # The task sets state variables. The plan knows the result of a settled read, so an earlier change cannot
             # affect it. It can affect that of an unsettled step, or of a command that counts as no change (`harmless`).
             may_differ = host in self._changed_hosts and any(not step.settled or step.harmless for step in steps)
             is_affected = may_differ or host in self._pending_hosts or any(step.is_new for step in steps)
             names = {str(task.register)} if traits.gathers_facts else names_set_by(result)
-            self._observe(task, result, names, is_affected=is_affected)
+            self._mark(task, result, names, is_affected=is_affected)
         if any(step.verdict is Verdict.CHANGE and step.is_new for step in steps):
             self._changed_hosts.add(host)
 
-    def _observe(self, task: Task, result: TaskResult, names: Iterable[str], *, is_affected: bool) -> None:
-        """Mark the variables `names` as observed, and note whether a change in this plan may affect them."""
+    def _mark(self, task: Task, result: TaskResult, names: Iterable[str], *, is_affected: bool) -> None:
+        """Mark `names` as state variables, and note whether a change in this plan may affect them."""
         for name in names:
-            affected = self._observed.setdefault(_canonical_name(name), set())
+            affected = self._state_variables.setdefault(_canonical_name(name), set())
             owner = _ALL_HOSTS if task.run_once or task.delegate_facts else result.host
             if is_affected:
                 affected.add(owner)
@@ -137,10 +138,11 @@ class Guards:
             return _NO_GUARD
         names = {read.name for read in reads if read.kind == read_log.VARIABLE}
         hosts = {_ALL_HOSTS, host, *(read.name for read in reads if read.kind == read_log.HOST)}
-        observed = [self._observed[name] for name in map(_canonical_name, names) if name in self._observed]
+        state_variables = self._state_variables
+        affected_hosts = [state_variables[name] for name in map(_canonical_name, names) if name in state_variables]
         return Guard(
-            reads_state=bool(observed) or any(read.kind == read_log.STATE for read in reads),
-            follows_change=any(not hosts.isdisjoint(affected) for affected in observed),
+            reads_state=bool(affected_hosts) or any(read.kind == read_log.STATE for read in reads),
+            follows_change=any(not hosts.isdisjoint(affected) for affected in affected_hosts),
             reads_own_name=not _OWN_NAMES.isdisjoint(names),
             reads_play_hosts=not _PLAY_HOSTS.isdisjoint(names),
         )

@@ -63,8 +63,10 @@ class LastDeclared:
 def is_given_up(ledger: Ledger, entry: LedgerEntry, needs_task: bool) -> bool:  # noqa: FBT001  # a callback
     """Whether a change of `entry` is not drift, because the resource is obsolete.
 
-    For example, the archive of version 2 has overwritten the files of version 1. `needs_task` says that the change
-    matters only while a task declares the resource, as when it is missing. Then it is enough that no task does.
+    For example, the archive of version 2 has overwritten the files of version 1.
+
+    `needs_task` is true for a change that matters only while a task declares the resource, such as its deletion. Such a
+    change is also ignored if no task declares the resource any more.
     """
     return (needs_task and _is_undeclared(ledger, entry)) or _is_superseded(ledger, entry)
 
@@ -95,7 +97,7 @@ def _is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
     # A kind that `saves_nothing` overwrites files without a backup, as an archive does.
     if not (kind.saves_nothing or kind.is_part):
         return False
-    successors: set[tuple[str, ...]] = set()
+    successors: set[tuple[str, ...]] = set()  # the claimants of the same kind of resource there, in later runs
     has_successor = False
     for other in ledger.entries(entry.key.scope).values():
         may_overwrite = kind.is_part or other.key.kind == entry.key.kind

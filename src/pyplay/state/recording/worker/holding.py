@@ -157,6 +157,7 @@ class Holding:
     def reverts_before(self, item: ItemRun, machine: Callable[[], str]) -> list[Resource]:
         """Return the reverts that are due before `item` on its `machine`, and remove them from `reverts`."""
         waiting = self.reverts.get(item.host, [])
+        # A revert without an address is due at the host's first task on that machine.
         due = [each for each in waiting if Address(item.task.address).is_at_or_inside(each.address) or not each.address]
         if not due:
             return []
@@ -222,18 +223,22 @@ class Holding:
             return bool(resources or probe.result.get("changed") or not item.task.register)
         if item.host in self.free or (item.host, stable_address(item.task.address)) in self.free:
             return False
-        # A call that needs what a held call would have created is held too.
-        not_created = [key for key in self._not_created if key.scope == call.machine]
-        if probe.result.get("failed") and any(key.identity in str(call.call.args) for key in not_created):
+        if self._needs_held_creation(call, probe, resources):
             return True
-        if any(Key(key.scope, *need) in not_created for key, each in resources.items() for need in each.missing):
-            return True
-        # After a refresh of the package lists, the call may find upgrades that its probe did not.
+        # The probe is `unsure` if the real call first refreshes the package lists, for example. A package that is to
+        # have the `latest` version (`moving`) may then get an upgrade that the probe did not find.
         changing = {key: each for key, each in resources.items() if each.changes or (probe.unsure and each.moving)}
         if not changing:
             return any(key in self.held for key in resources)
         named = {key: each for key, each in changing.items() if not each.implied} or changing
         return not all(self._may_change(call, key, each) for key, each in named.items())
+
+    def _needs_held_creation(self, call: _TaskCall, probe: Finding, resources: Mapping[Key, Resource]) -> bool:
+        """Whether `call` needs what a held call would have created, such as the directory or the owner of its file."""
+        not_created = [key for key in self._not_created if key.scope == call.machine]
+        if probe.result.get("failed") and any(key.identity in str(call.call.args) for key in not_created):
+            return True
+        return any(Key(key.scope, *need) in not_created for key, each in resources.items() for need in each.missing)
 
     def _may_change(self, call: _TaskCall, key: Key, resource: Resource) -> bool:
         """Whether the rollback may make the change `resource`.
@@ -250,12 +255,14 @@ class Holding:
         if key.scope not in self._entries:
             self._entries[key.scope] = self.ledger.entries_without_members(key.scope)
         entry = self._entries[key.scope].get(key)
-        # The apply's plan found nothing to change, or the ledger lacks the resource. So the rollback caused this.
+        # If the apply's plan found the resource as declared, or the ledger lacks it, the change is needed only because
+        # of the rollback's own earlier work.
         if self.as_wanted is not None and (key in self.as_wanted or entry is None):
             return True
         if resource.before is not None or not _is_path(resource):
             return False
-        # A file that the revision downloads may have been deleted since, with the rest of /tmp.
+        # The call creates a missing path, such as a download that was deleted with the rest of /tmp. It may do so if
+        # the ledger does not record the path as existing, or if the same task changed something in the reverted runs.
         is_task_touched = (call.item.host, stable_address(call.item.task.address), call.loop_key) in self.tasks
         return entry is None or entry.attributes is None or is_task_touched
 
@@ -303,6 +310,7 @@ def at_and_above(key: Key) -> Iterator[Key]:
 
 
 def _starts_service(resource: Resource) -> bool:
+    """Whether the change only starts a service, or alters none of its attributes."""
     before, after = resource.before or {}, resource.after or {}
     altered = {name: value for name, value in after.items() if before.get(name) != value}
     return resource.id.kind == "service" and altered in ({}, {"state": "started"})

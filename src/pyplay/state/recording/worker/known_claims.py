@@ -34,19 +34,24 @@ class KnownClaims:
         self._stack = stack
         self._machines = machines
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
-        self._secrecy: set[int] = set()  # for the marked files, hashes of the key with each name in `secret`
+        # For each entry whose `secret` passes `_marks_text`: the hash of `(key, name)` for each name in that `secret`.
+        self._secret_names: set[int] = set()
         self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
 
     def holds(self, report: Report) -> bool:
-        """Whether `report` need not be sent, since the ledger has it. A `listing` is always needed, for a manifest."""
+        """Whether `report` need not be sent, since the ledger has it.
+
+        A report with the `listing` of a tree's files is always sent, because the tree's manifest is made from it.
+        """
         must_be_sent = report.tainted or report.resource.listing or hash(report.key) in self._outdated
         return not must_be_sent and self.has_claim(report)
 
     def has_claim(self, report: Report) -> bool:
         """Whether the ledger has the claim of `report`, and the same values for the attributes that it manages."""
         fingerprints = self._fingerprints_in(report.key.scope).get(hash(report.key), ())
-        secret = report.resource.secret  # a value may have moved into a vault, which changes nothing on the host
-        if _marks_text(secret) and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):
+        # If a file's text has moved into a vault, nothing changes on the host, but the ledger must learn of it.
+        secret = report.resource.secret
+        if _marks_text(secret) and not self._secret_names.issuperset(hash((report.key, name)) for name in secret):
             return False
         return _fingerprint(report.claim, report.resource.after) in fingerprints
 
@@ -69,7 +74,7 @@ class KnownClaims:
             claims = filter(is_current, entry.claims)
             fingerprints[hash(entry.key)] = tuple(_fingerprint(claim, entry.attributes) for claim in claims)
             if _marks_text(entry.secret):
-                self._secrecy.update(hash((entry.key, name)) for name in entry.secret)
+                self._secret_names.update(hash((entry.key, name)) for name in entry.secret)
         self._fingerprints[scope] = fingerprints
         return fingerprints
 
@@ -92,7 +97,7 @@ def is_reliable(entry: LedgerEntry) -> bool:
 
 
 def _marks_text(secret: Sequence[str]) -> bool:
-    """Whether the markers `secret` of an entry say if the text of its file may be shown."""
+    """Whether `secret`, the names of the encrypted attributes, has a marker for whether a file's text may be shown."""
     return SECRET_TEXT in secret or NO_DIFF in secret or PLAIN_TEXT in secret
 
 

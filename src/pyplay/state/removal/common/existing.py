@@ -127,7 +127,7 @@ class ExistingResources:
         names = (name for name in (role, task) if name in _task_names(entry) | _role_names(entry))
         name = next((name for name in names if self._allows(removal, name)), "")
         # A task without a name cannot be matched, so advise the resource's key for all hosts.
-        if not (name or task) and self._allows(removal, ""):
+        if not (name or task) and self._allows(removal, ""):  # "" stands for a name that is no key
             name = entry.shown._replace(scope="*").pattern
         declared_by = f"role {role}" if role else f"task '{claim.shown_name}'"
         return with_existing_name(removal.with_advice(declared_by=declared_by), name)
@@ -141,7 +141,10 @@ class ExistingResources:
         return _is_exact_key(entry, name) or _is_safe(removal, name)
 
     def _stays_for_lack_of_name(self, removal: Removal) -> bool:
-        """Whether only a matching name is missing for `removal` to delete its resource, and not `--with-data`."""
+        """Whether only a matching name is missing for `removal` to delete its resource.
+
+        A resource with data also needs `--with-data`. One with `only_with` goes with another, as a grant with its role.
+        """
         is_data = removal.rule.data and _is_removable(removal)
         return not (is_data or removal.rule.only_with) and not self.applied_to(removal).existing
 
@@ -180,6 +183,7 @@ def _is_safe(removal: Removal, name: str) -> bool:
     """Whether the system can do without the resource, as far as its location and the matching `name` tell."""
     entry, kind = removal.entry, removal.key.kind
     file, file_type = removal.key.id.file, (entry.attributes or {}).get("type")
+    # A resource with `only_with`, such as a database grant, is removed on its own only by its exact key.
     if kind == "mount" or is_ssh_server(entry.key) or removal.rule.only_with:
         return False
     if kind == "sudoers_rule" or not is_system_path(file):  # such a rule is a file in sudoers.d
@@ -189,8 +193,10 @@ def _is_safe(removal: Removal, name: str) -> bool:
     # A whole file of the system may go only if it is a drop-in, such as a file in `conf.d`.
     if file == removal.key.identity:
         return is_drop_in(file, is_link=file_type == "link")
+    # What remains is a piece of a system file. Its task's name is enough to remove it. A role or a pattern is enough
+    # only for an entry in a drop-in, such as a job in cron.d, and never for a line or block (a *part*).
     is_task_name = name in _task_names(entry) or (name == EVERY_TASK and bool(_task_names(entry)))
-    return is_task_name or (kind != "part" and is_drop_in(file))  # a line, or a job in cron.d
+    return is_task_name or (kind != "part" and is_drop_in(file))
 
 
 def _is_removable(removal: Removal) -> bool:

@@ -112,7 +112,8 @@ class Remover:
         early, there are fewer outcomes than removals.
         """
         changing = by_machine(removal for removal in removals if removal.changes)
-        # Each scope has been sorted by itself. A machine may make the calls of several, so sort those together.
+        # The removals of each scope are in order already. But a machine may make the calls of several scopes, so merge
+        # them: a removal at an endpoint must come before those on the machine that connects to it.
         requested = {machine: RemovalOrder(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
@@ -120,7 +121,8 @@ class Remover:
         from pyplay.state.inspection.scanning import Scanned  # noqa: PLC0415
         from pyplay.state.removal.execute.removal_calls import RemovalCall  # noqa: PLC0415
 
-        # Check mode cannot end a login. But after a lockout, only the guard's open connections reach the machines.
+        # A call in check mode cannot break the login, so it needs no guard. After a lockout it does need one, because
+        # only the connections that the guard has kept open reach the machines.
         guard = self.guard if self.undoes_lockout or not check else None
         open_play = None if self.undoes_lockout else self.open_play
 
@@ -172,11 +174,11 @@ class Remover:
         project = self.project
         self.has_run = True
         self.recorder.is_undo = bool(undoes)
-        self.recorder.run = "" if undoes else project.run_id
+        self.recorder.run = "" if undoes else project.run_id  # an undo records no changes, as it cannot be undone
         # A prune is part of an apply, which already has the run's id and its record in the history.
         name = "" if operation == "prune" else project.run_id
-        # An undo counts as partial from its start, and the `amend` below drops that mark if it has finished. A prune or
-        # destroy names the run under which its changes are recorded.
+        # An undo counts as partial from its start, and the `amend` below drops that mark if it has finished. For a
+        # prune or destroy, `records_as` is the run under whose name its changes are recorded: for a prune, its apply.
         link = RunFields(partly_undoes=undoes) if undoes else RunFields(records_as=self.recorder.run)
         run = with_fields(new_run(stack, operation, name, **origin_of_run(project.settings, project.request)), **link)
         self.ledger.write(Transaction(put=[run]))
@@ -246,7 +248,8 @@ class Remover:
         machine = requested[0].machine
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
         completed = {key for key, outcome in outcomes.items() if outcome.is_complete}
-        # A removed resource that an undo could not restore stops no other removal, unlike one in `failed`.
+        # An undo may fail to create a deleted resource again (`returns`). That does not stop the machine's other
+        # removals, so it is kept apart from `failed`.
         reached = requested[: len(answers)]
         unrestored = {each.key: each for each in reached if each.returns and each.key not in completed}
         failed = [each for each in requested if each.key not in completed and each.key not in unrestored]
@@ -254,7 +257,7 @@ class Remover:
 
         if failed:
             self.recorder.record(done, outcomes)
-        else:  # only then are the removals recorded that change nothing but the ledger
+        else:  # without a failure, also record the removals that needed no call, since they change only the ledger
             self.recorder.record((each for each in due[machine] if each.key not in unrestored), outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         self.reporter.history.add_changes(changed)

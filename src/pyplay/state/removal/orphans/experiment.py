@@ -70,6 +70,7 @@ class Experiment:
         For a user who stays, the question is about its `groups`. The first call for a revision plans it on the hosts.
         """
         record = self._coverage.records.of(entry, claim)
+        # The read record names the last apply that declared the resource. The names of runs sort by time.
         runs = (run for run in self._runs if record and run.name <= record.run and claim.host in run.seen)
         revision = next((run.revision for run in runs), "")
         # Planning a revision is slow, so first look for the doubts that remain whatever it shows.
@@ -111,18 +112,18 @@ class Experiment:
         by_host: dict[str, RevisionResult] = {}
         for host, host_plan in plan.hosts.items():
             omissions = {address: _omissions(evaluation) for address, evaluation in trace.by_host[host].items()}
-            found = RevisionResult(resources={}, items=set(omissions), undecided=set(), omissions=omissions)
-            by_host[host] = found
+            result = RevisionResult(resources={}, items=set(omissions), undecided=set(), omissions=omissions)
+            by_host[host] = result
             for step in host_plan.steps:
-                found.items.add(step.address + step.key)
+                result.items.add(step.address + step.key)
                 for report in reports_of(self._coverage.stack, host, step, self._ledger.codec, with_blobs=False):
-                    found.resources.setdefault(report.key, set()).update(watched_groups(report.claim.watched))
+                    result.resources.setdefault(report.key, set()).update(watched_groups(report.claim.watched))
                 for resource in step.outlook.declared:
-                    found.resources.setdefault(Key(step.scope or host, *resource), set())
+                    result.resources.setdefault(Key(step.scope or host, *resource), set())
                 # `undecided.condition` is set if even the step's `when` is unknown, so that it may not run at all.
                 is_unguarded = not step.undecided.condition and step.outlook.expected is not Expectation.SKIPPED
                 if step.verdict is Verdict.UNDECIDED and is_unguarded and step.key not in NO_KEY:
-                    found.undecided.add(step.address + step.key)
+                    result.undecided.add(step.address + step.key)
         return by_host
 
     def _has_doubt(
@@ -133,19 +134,24 @@ class Experiment:
         earlier: RevisionResult | None,
         new_omissions: frozenset[Evaluation],
     ) -> bool:
-        """Whether the current revision may still declare the resource. Without `earlier`, assume the best case."""
+        """Whether the current revision may still declare the resource.
+
+        `earlier` is None before the earlier revision is planned. Then only the doubts count that no plan can settle.
+        """
         coverage = self._coverage
         remaining = coverage.remaining_doubts(coverage.records.of(entry, claim), claim.sources, new_omissions)
         steps = coverage.plan.hosts.get(claim.host, HostPlan()).steps
         # An undecided step would manage the resource if it ran now.
         if any(entry.key.id in step.outlook.declared for step in steps):
             return True
-        if evaluation := coverage.deciding_evaluation(claim):
-            # The host's state has skipped the claim's loop item, or a task such as `stat` may have found the resource
-            # and so switched its task off.
-            is_item_skipped = evaluation in remaining.withheld and claim.item in evaluation.skipped_items
-            findings = (step for step in steps if step.address in remaining.findings[evaluation])
-            if is_item_skipped or any(_looks_at(step, entry.key.identity) for step in findings):
+        if evaluation := coverage.deciding_evaluation(claim):  # of the claim's task, or of an include around it
+            # The claim's loop item was skipped, and a failure or the host's state may be the reason (`withheld`).
+            if evaluation in remaining.withheld and claim.item in evaluation.skipped_items:
+                return True
+            # The task uses the results of these steps. A `stat` among them may have found the resource, and so
+            # switched the task off.
+            input_steps = (step for step in steps if step.address in remaining.findings[evaluation])
+            if any(_looks_at(step, entry.key.identity) for step in input_steps):
                 return True
         doubted = _tasks_with_doubt(remaining, claim, steps)
         tasks = (task for task in doubted if not _is_other_item(task.step, entry, claim, earlier))
@@ -153,7 +159,11 @@ class Experiment:
 
 
 def _omissions(evaluation: Evaluation) -> Counter[str]:
-    """Return the loop items that `evaluation` has skipped, and whether it has failed or skipped the whole task."""
+    """Return a count of all that `evaluation` has omitted, so that `<=` tells whether another one omits as much.
+
+    The keys are the skipped loop items, and three words that count 0 or 1: the task "failed", it was "skipped" as a
+    whole, or it "ended" a host, role or play. A trace has a meta task only if it has ended one of those.
+    """
     omissions = Counter(evaluation.skipped_items)
     omissions["failed"] = evaluation.unfinished is Verdict.FAILURE
     omissions["skipped"] = evaluation.is_skipped and not evaluation.skipped_items
@@ -176,11 +186,14 @@ def _tasks_with_doubt(remaining: RemainingDoubts, claim: Claim, steps: Iterable[
 def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: RevisionResult | None) -> bool:
     """Whether `step` is another loop item of the claim's task or include, and so cannot declare the same resource."""
     item = step.address + step.key
+    # The step is the claim's own item, or an include around it. An item with the key `[]` has no name and may be any.
     if step.open_ended or (claim.address + claim.item).startswith(item.removesuffix("[]")):
         return False
     is_same_task = Address(stable_address(claim.address)).is_at_or_inside(stable_address(step.address))
-    if not is_same_task or earlier is None or item in earlier.items:
-        return is_same_task
+    if not is_same_task:
+        return False
+    if earlier is None or item in earlier.items:
+        return True
     # The item is new, such as the key of a user who does not exist yet. It is sure to run, so if it should claim the
     # resource after all, the apply notices that and does not prune it.
     return entry.key in earlier.resources and step.verdict is Verdict.UNDECIDED and not step.undecided.condition

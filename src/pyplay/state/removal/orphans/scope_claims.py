@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 
 _MAY_BE_SAMPLE = 16  # if `Claim.along` has this many resources, it may be a sample of a longer list
-_EXPANDED_ON_HOST = re.compile(r"^~[^/]*|\$\w+|\$\{\w+\}")
+_EXPANDED_ON_HOST = re.compile(r"^~[^/]*|\$\w+|\$\{\w+\}")  # a leading `~` or `~bob`, `$HOME` or `${HOME}`
 _MAX_LINKS = 8  # links that are followed in one path; they may form a cycle
 
 
@@ -136,7 +136,7 @@ class ScopeClaims:
         return used
 
     def _used_by_skipped_tasks(self, uses: _UsedResources) -> dict[ResourceId, str]:
-        """Return what the tasks rely on that are skipped only because an input is missing, such as a forgotten `-e`.
+        """Return the resources that skipped tasks rely on, if a missing input such as a forgotten `-e` skips them.
 
         An input is missing if a read record has it and the plan does not, so each record may point to other tasks.
         """
@@ -169,8 +169,8 @@ class ScopeClaims:
         is_in_plan = (name, claim.host, claim.address, claim.item) in self._planned_claims
         if is_in_plan or claim.stack != coverage.stack:
             return None
-        # The record cannot be decrypted, a background job may still be changing the resource, or the claim's host is
-        # not part of this plan.
+        # The claim or the resource's name cannot be decrypted, a background job may still be changing the resource
+        # (`pending`), or the claim's host is not part of this plan.
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return None
         # The recorded task had `prevent_destroy`, and no planned task states that rule for the resource.
@@ -180,6 +180,7 @@ class ScopeClaims:
         # An implied claim whose `along` is complete, as explained above.
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:
             return Ruling(has_ended=True, reason="")
+        # Its `along` may be incomplete, but its task no longer names all its packages.
         if claim.along and name.kind == "package" and stable_task_of(claim) in self._tasks_with_dropped_packages:
             return Ruling(has_ended=True, reason="")
         # Any other implied claim lasts while the plan has its task.

@@ -69,19 +69,24 @@ class FileRestore(RunUndo):
     def _reason_to_keep(self, key: Key, records: Sequence[ChangeRecord]) -> str:
         if database := changed_database(records):
             return f"the task also changed the {database} database"
-        if others := self._other_tasks.get(key):  # a state between two tasks may be one that was never meant to last
+        # Reverting only some tasks would give the file an intermediate state, which may never have been meant to last.
+        if others := self._other_tasks.get(key):
             return f"other tasks of the run also changed the file: {join_names(list(others))}"
         return ""
 
     def after_probe(
         self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
     ) -> list[Removal]:
-        """Return the `probed` removals. A file that the host declines to restore is kept, and so blocks the undo."""
+        """Return the `probed` removals as they are shown and carried out.
+
+        The probe answers `FORGET` in two cases. If the file has nothing left to revert (`gone`), it is released. If the
+        host declines to restore the file, it is kept, and so blocks the undo.
+        """
         del read
         removals: list[Removal] = []
         for removal in probed:
             if removal.disposition is not Disposition.FORGET:
-                removals.append(replace(removal, loss=""))
+                removals.append(replace(removal, loss=""))  # no undo can be undone, so a loss is not pointed out
             else:
                 disposition = Disposition.RELEASE if removal.gone else Disposition.KEEP
                 removals.append(replace(removal, disposition=disposition, remains=False))
