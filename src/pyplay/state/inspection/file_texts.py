@@ -44,7 +44,7 @@ def blobs_for(
 ) -> Iterator[tuple[str, bytes]]:
     """Yield the name and blob of each `sent` text that a file of `reports` holds.
 
-    Binary texts are skipped, and so are those whose digest is in `saved`. The yielded ones are added to that.
+    `sent` is keyed by digest. Binary texts and the digests in `saved` are skipped. Yielded digests join `saved`.
     """
     room = MAX_BYTES
     for report in reports:
@@ -59,8 +59,8 @@ def blobs_for(
             continue
         if b"\0" in data or _digest(data) != digest:
             continue
-        # A text with a secret is saved only if its entry is marked so, since `drift` has no other way to know of it.
-        # A file that is copied unchanged does not get that mark.
+        # `drift` learns that a text has a secret only from the marker `SECRET_TEXT`. A file that is copied unchanged
+        # lacks the marker even if it has a secret. Its text is then not saved, so that no diff can show the secret.
         if SECRET_TEXT in report.resource.secret or not text.secrets.spans(data.decode("utf-8", "replace")):
             saved.add(digest)
             yield text_blob(codec, digest), codec.content(data)[1]
@@ -94,9 +94,10 @@ async def diff_with_host(remote: Remote, path: str, applied: bytes, digest: str,
 
 
 async def diff_of_part(remote: Remote, module: str, args: Mapping[str, Any], file: str) -> dict[str, Any]:
-    """Return the unmasked diff from the lines that a call would write to `file`, to those that it would replace.
+    """Return the unmasked diff of a drifted part of `file`, by repeating the call that wrote the part.
 
-    `remote` is in check mode, with diffs on. Other lines are omitted, since they may be another task's secret.
+    `remote` is in check mode, with diffs on. The module's diff shows the repair, so it is reversed to show the drift.
+    The unchanged lines around the part are omitted, since they may be another task's secret.
     """
     reported = (await examine(remote, module, args, Terms())).result.get("diff")
     match reported[:1] if is_list(reported) else [reported]:

@@ -103,19 +103,25 @@ class Prober:
             return NotProbed(f"module {claim.module} not found; specify its directory with -M")
         differences = list(_differences_in(finding.result.get(DIFFERENCES)))
         self._differences[claim.module, claim.arguments] = differences
-        if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
-            if differences and short_name(claim.module) == "git" and not read_boolean(args.get("force")):
-                return MODIFIED
-            paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
-            is_removed = any(entry.attributes is None for entry in self._ledger.find(paths).values())
-            # The ledger has the call's `src` or `dest` as absent, or the host lacks the `src`.
-            if is_removed or finding.result.get(LACKS) == ["path", args.get("src")]:
-                return ONLY_A_PLAN  # an earlier task may provide what the call needs
-            return NotProbed(f"{claim.module} failed in check mode; `pyplay plan` may show why")
+        if finding.result.get("failed"):
+            return self._reason_for_failure(claim, args, finding.result, differences)
         # The module would change something that is not among its resources, as git does with `archive`.
         if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
             return ONLY_A_PLAN
-        return {resource.id: resource for resource in reversed(finding.resources)}
+        return {resource.id: resource for resource in reversed(finding.resources)}  # the first report of each wins
+
+    def _reason_for_failure(
+        self, claim: Claim, args: ModuleOptions, result: Mapping[str, Any], differences: Sequence[Difference]
+    ) -> NotProbed:
+        """Explain a failed call without the module's message, which may repeat arguments that the ledger encrypts."""
+        if differences and short_name(claim.module) == "git" and not read_boolean(args.get("force")):
+            return MODIFIED
+        paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
+        is_removed = any(entry.attributes is None for entry in self._ledger.find(paths).values())
+        # The ledger has the call's `src` or `dest` as absent, or the host lacks the `src`.
+        if is_removed or result.get(LACKS) == ["path", args.get("src")]:
+            return ONLY_A_PLAN  # an earlier task may provide what the call needs
+        return NotProbed(f"{claim.module} failed in check mode; `pyplay plan` may show why")
 
 
 def _differences_in(reported: object) -> Iterator[Difference]:
@@ -209,8 +215,10 @@ def repair_in(
 ) -> str:
     """Describe what the repeated call of `claim` would change, or return "".
 
-    A change to the attributes of `entry` counts only if `claim` `decides` them, since a later task may override it.
-    The resources in `recorded` have entries of their own, and their changes are reported there.
+    A later task may override the attributes of `entry`, so a change to those counts only if `claim` `decides` them.
+    A change that keeps them always counts, as when `recurse` fixes the files in a directory. Failing both, this names
+    the first resource that the call would change, unless a change is to a resource in `recorded`. Those have entries
+    of their own, and are reported there.
     """
     resource = probe.get(entry.key.id)
     if resource is not None and needs_repair(resource):

@@ -101,9 +101,9 @@ def _announce_to_history(console: Console, plan: Plan, options: ApplyOptions) ->
     if console.history is None:
         return
     history = console.history()
-    history.intend()
+    history.intend()  # records the hosts that the run is meant for
     history.attempts.held.update(hosts_with_removals(plan))  # they count as finished only at `_conclude_history`
-    if options.no_refresh:
+    if options.no_refresh:  # such an apply must not count as having checked the hosts for drift
         history.journal.add("unrefreshed")
 
 
@@ -129,7 +129,8 @@ def _attach_features(apply: ApplyProgress, recording: ApplyRecording) -> list[Ap
     apply.observer.changed_variables.awaited_sources = recording.awaited_sources
     recorder = recording.recorder
     recorder.result_listeners = [feature.result_received for feature in attached]
-    # After a crash, an open intent also stands for its task's handlers. So those must be saved before it is closed.
+    # While a task's intent is open, a recovery from a crash notifies the task's handlers. Once the intent is closed,
+    # only the pending work has those handlers, so it is saved first.
     recorder.before_closing = apply.pending.save
     # The tasks whose last change was never loaded report a change once more (see `pending_work_tracker`).
     recorder.ledger_view.loads = loads_among(apply.plan.pending_work)
@@ -156,8 +157,8 @@ def _run_tasks(
     observer: Observer = apply
     for feature in attached:
         observer = feature.observing(observer)
-    # If every host is skipped, none needs the others' variables, so they need not enter the plays. For a saved plan
-    # they must, to be compared with it.
+    # Skipped hosts enter the plays to give variables to the others, or to be compared with a saved plan. If all hosts
+    # are skipped (none is `working`) and the plan is new, neither is needed.
     if not (apply.working or options.is_saved):
         observer = WithoutHosts(observer, set(apply.plan.skipped_hosts))
     try:

@@ -94,6 +94,8 @@ def later_stop(current: TaskChecks, upcoming: Upcoming) -> list[str]:
             run = TaskRun(context, task, host)
         except AuthorError:  # the task itself reports that later
             continue
+        # Evaluate the later task now. If it reads one of `upcoming.variables`, which may have other values by the time
+        # it runs, the exemption is granted. `may_differ` is then true, and the task does not stop the host here.
         exemption = PlanExemption(upcoming.variables)
         tracker = ReadTracker(current.tracker.store)
         run.base = tracker.watching(exemption.watching(run.base))

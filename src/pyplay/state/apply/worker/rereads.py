@@ -5,8 +5,9 @@ variables keep both values, and `deviation_check` checks whether that changes a 
 the user which read was the cause.
 
 A volatile value, such as the time of day, always differs. A file that contains one could never match its plan. So
-arguments still get the plan's value, and only conditions get the new one. An apply that uses its own time
-is the exception (`Reread.after_work`). A `Reread` thus holds a result three times:
+arguments still get the plan's value, and only conditions get the new one. The exception is a playbook that reads the
+time after a possible change, as when it measures a duration. Its apply uses its own time instead
+(`Reread.after_work`). A `Reread` thus holds a result three times:
 
              ansible_date_time.time   ansible_hostname
     planned  10:00:00                 old               what the plan has read

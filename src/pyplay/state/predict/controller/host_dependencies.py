@@ -52,7 +52,11 @@ class SharedTask(NamedTuple):
 
 
 class _LostVariable(NamedTuple):
-    """The value of a lost variable exists only if the host `needed` runs, and may change if one of `sources` does."""
+    """A variable that has a value only if the host `needed` runs. That value may change if one of `sources` runs.
+
+    For example, db1 registers a command's output as `token`, and web1 builds `url` from it. For `url`, web1 is needed,
+    and both hosts are sources.
+    """
 
     needed: str
     sources: frozenset[str]
@@ -143,7 +147,8 @@ class HostDependencies(ForwardingObserver):
         steps = steps_of(result)
         traits = traits_of(task.resolved_action)
         sources = self._lost_sources(task, result)
-        # The step's expectation uses a present value that another host's run may change, so this host must run too.
+        # An `assumed` expectation relies on a present value. If a run of one of the `sources` changes that value, the
+        # step may have work after all, so this host must run too. A standing step is exempt.
         if sources and any(step.outlook.assumed and not step.standing for step in steps):
             self.needs.append(Dependency(sources, host, f"its task '{task.label}' uses a result of another host"))
 
@@ -152,9 +157,10 @@ class HostDependencies(ForwardingObserver):
         leads_to_more = is_guarded or bool(task.notify) or any(step.verdict is Verdict.CHANGE for step in steps)
         is_separable = not (sources or leads_to_more or any(step.is_uncertain for step in steps))
         is_once = bool(task.run_once) or traits.once_per_batch
-        is_known = not sources and _is_known(result)
+        is_known = not sources and _is_known(result)  # the result cannot change, and the plan has all of it
         if is_once or (traits.gathers_facts and not is_known):
-            # Facts that a skipped command might have changed are not in the plan, and so are gathered again.
+            # If the plan does not know the facts, as after a command, they cannot be replayed. Any host may read them
+            # through `hostvars`, so they are gathered on behalf of all hosts.
             readers = self._batch_hosts if is_once else self._all_hosts
             host_tasks.shared[task.address] = SharedTask(readers, str(task.label), is_separable)
         elif self._is_selected(task, result):
@@ -176,13 +182,14 @@ class HostDependencies(ForwardingObserver):
         """Return the hosts that may change the lost variables which `task` reads, and note the dependencies."""
         host = result.host
         reads = result.attachments.variable_reads if result.attachments else NO_VARIABLE_READS
-        includes = self.hosts[host].lost_includes
+        includes = self.hosts[host].lost_includes  # a task in a skipped include has the sources of that include
         sources = set[str]().union(*(includes[start] for start in includes if task.address.startswith(start)))
         names_by_owner = [(host, reads.own_names), *((each, reads.other_names) for each in reads.other_hosts)]
         for owner, names in names_by_owner:
             tasks = self.hosts[owner]
             if owner != host:
                 tasks.read_by_others |= names
+            # `ALL_NAMES` means that the task may have read any variable of `owner`.
             lost_names = tasks.lost.keys() if ALL_NAMES in names else tasks.lost.keys() & names
             for name in lost_names:
                 needed, its_sources = tasks.lost[name]
@@ -218,9 +225,9 @@ def _variables_of(result: TaskResult) -> Iterator[tuple[str, Mapping[str, object
         yield result.host, {result.register: result.result}
     for layer, by_host in result.store.items():
         for host, variables in by_host.items():
-            # Any module call may report the interpreter.
+            # Skip `discovered_interpreter_python`: any module call may report it, so no task is needed to set it.
             kept = {name: value for name, value in variables.items() if not name.startswith("discovered_")}
-            if layer == "facts" and kept:
+            if layer == "facts" and kept:  # templates also read a fact as `ansible_NAME`, or through `ansible_facts`
                 kept |= {f"ansible_{name}": value for name, value in kept.items()} | {"ansible_facts": None}
             if kept:
                 yield host, kept
@@ -228,5 +235,6 @@ def _variables_of(result: TaskResult) -> Iterator[tuple[str, Mapping[str, object
 
 def _is_known(result: TaskResult) -> bool:
     """Whether the plan has all that is needed to replay `result`."""
+    # A step's `answer` is the result of a read. Its `result` is stored if it changes nothing and a later task uses it.
     has_answers = all(step.answer is not None or step.result is not None for step in steps_of(result))
     return has_answers and all(unknown_in(variables) is None for _, variables in _variables_of(result))

@@ -140,6 +140,7 @@ class Planner(Observer):
         if code != "missing-role":
             return ""
         self._forecasts.refresh()
+        # An earlier task may install the role if it changes a path that is named `roles`, or named like the role.
         names = {"roles", str(task.args.get("name"))}
         listed = ControllerFiles(self._forecasts).listed_paths.items()
         return self._local_action or first_cause(writer for path, writer in listed if PurePath(path).name in names)
@@ -177,7 +178,7 @@ class Planner(Observer):
     def _defer(self, iterator: PlayIterator, task: Task, host: str, uncertainty: Uncertainty) -> None:
         """Add an undecided step for `task`. If the task could end the play, mark the rest of the play as uncertain."""
         meta = str(task.args.get("_raw_params")).strip() if task.kind is TaskKind.META else ""
-        if meta == "flush_handlers":
+        if meta == "flush_handlers":  # the flush may happen, so the plan goes through the handlers here
             iterator.flush((host,))
         elif not uncertainty.contingent and (not meta or meta.startswith("end_")):
             # The task is `end_host` or the like, or is no `meta` task at all. Later tasks may then not be reached.
@@ -225,8 +226,8 @@ class Planner(Observer):
         self._add_to_plan(task, result)
         if task.attempt is not None:  # the task is in a retried block
             self._set_in_attempts[host].update((task.address, name) for name in names_set_by(result))
-        # A failure would begin the block again. A plan does not retry: the cause is one that no later attempt would
-        # fix, such as an undefined name.
+        # The task has failed in a block with retries, which would now begin again. A failure in a plan has a cause that
+        # no later attempt would fix, such as an undefined name, so the block gives up at once.
         if result.retried:
             iterator.give_up((host,))
         # The task may fail in the apply, so the plan must show its `rescue` section, too. `MAY_NOT_CHANGE` is a key of

@@ -45,6 +45,7 @@ def warn_of_drift(project: Project, ledger: Ledger, stack: str, plan: Plan) -> N
 
     for entry, claim, answer in read_claims(project, ledger, claims):
         comparison = compare(ledger, entry, answer)
+        # An entry is given up if it is obsolete, as the archive of version 1 is once version 2 has been unpacked.
         if not comparison.has_drifted or is_given_up(ledger, entry, comparison.is_gone):
             continue
         task, name = shown(claim.shown_name), shown(resource_name(entry.key.kind, entry.label))
@@ -78,13 +79,9 @@ def _skipped(
     ledger: Ledger, stack: str, plan: Plan, steps: list[tuple[str, Step]], tasks: Iterable[Task]
 ) -> Iterator[tuple[LedgerEntry, Claim]]:
     """Yield the resources that no step will check, although the playbook still declares them."""
-    logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
-    for host, _ in planned_hosts(plan):
-        logins[host].add((host, None))
     reached: set[Key] = set()
     undecided: set[tuple[str, str]] = set()
     for host, step in steps:
-        logins[step.scope or host].add((host, step.route.get("ansible_user")))
         # An `unarchive` whose `creates` exists has a step, but lists no files.
         looked_at = (each for each in step.managed if each.listing or each.changes or each.id.kind != "archive")
         reached.update(key_of(host, step, resource) for resource in looked_at)
@@ -92,14 +89,24 @@ def _skipped(
             undecided.add((host, step.address))
     # These hosts may still run tasks that the plan does not know, such as those of an include with an unknown name.
     open_ended = {host for host, step in steps if step.open_ended}
-    orphans = set(plan.orphans.unwanted)
+    orphans = set(plan.orphans.unwanted)  # the claims that no task declares any more, each as (host, `Claim.order`)
     addresses = {task.address for task in tasks}
     running = {(host, step.address) for host, step in steps}
-    for entry, claim in unchecked_claims(ledger, stack, plan, logins):
+    for entry, claim in unchecked_claims(ledger, stack, plan, _logins_by_machine(plan, steps)):
         may_run = entry.key in reached or (claim.host, claim.address) in undecided or claim.host in open_ended
-        # A resource whose task has a false condition is an orphan too, but its drift is still worth a warning. It is
-        # not if the resource is pruned, if its task is gone, or if the task runs without that loop item.
+        # An orphan gets a warning only if a false condition has skipped its task. It gets none if it is pruned, if its
+        # task is gone, or if its task runs without that loop item.
         is_dropped = plan.orphans.prunes or claim.address not in addresses or (claim.host, claim.address) in running
         is_abandoned = is_dropped and (claim.host, claim.order) in orphans
         if not (may_run or is_abandoned):
             yield entry, claim
+
+
+def _logins_by_machine(plan: Plan, steps: list[tuple[str, Step]]) -> dict[str, set[tuple[str, object]]]:
+    """Return the pairs of host and `ansible_user` with which `plan` connects to each machine. None is for no user."""
+    logins: defaultdict[str, set[tuple[str, object]]] = defaultdict(set)
+    for host, _ in planned_hosts(plan):
+        logins[host].add((host, None))
+    for host, step in steps:
+        logins[step.scope or host].add((host, step.route.get("ansible_user")))
+    return logins

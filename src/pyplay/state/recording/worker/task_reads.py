@@ -117,7 +117,12 @@ class _LoggedTask(ReadLog):
         return replace(result, attachments=(result.attachments or Attachments())._replace(reads=reads))
 
     def _summary(self, result: TaskResult) -> TaskReads:
-        """Sort the logged reads into the fields of `TaskReads`."""
+        """Sort the logged reads into the fields of `TaskReads`.
+
+        `deciding` gets the reads that may be why a resource is omitted, and `guards` those that a false condition made.
+        `options` gets the reads of the options that may or may not name a resource. `conditions` gets the reads of
+        every `when`, whether it is true or false.
+        """
         by_field = defaultdict[str, set[Read]](set)
         by_field["deciding"].update(self._loaded_files(result))
         conditions = set[tuple[str, Read]]()
@@ -127,7 +132,7 @@ class _LoggedTask(ReadLog):
             keyword = part[0]
             if not logged or keyword in _RESULT_CONDITIONS:
                 continue
-            reads = logged - {read_log.LOOP_ITEM}
+            reads = logged - {read_log.LOOP_ITEM}  # only `guards` records that the loop variable was read
             if keyword == "when":
                 reads = set(map(_as_in_condition, reads))
                 conditions.update((_digest(part), read) for read in reads)
@@ -175,7 +180,10 @@ class _LoggedTask(ReadLog):
 
 
 def _as_in_condition(read: Read) -> Read:
-    """Return `read` as a condition logs it. A check for a file usually tests whether the work is already done."""
+    """Return `read` as a condition logs it: a read of a file counts as `STATE`, which is not configuration.
+
+    A condition such as `when: marker is not exists` usually tests whether the work is already done.
+    """
     if read.kind in (read_log.FILE, read_log.FILES):
         return Read(read_log.STATE, "its condition checks files, and so may depend on the host's state")
     return read

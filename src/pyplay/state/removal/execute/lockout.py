@@ -27,8 +27,11 @@ if TYPE_CHECKING:
 _SUDO_RULES = re.compile(r"(/usr/local)?/etc/(sudoers|doas\.conf|(sudoers|doas)\.d/.+)")
 _SUDO_PACKAGES = ("sudo", "sudo-rs", "doas", "opendoas")
 _COMMENT = re.compile(r"$|#(?!include|\d)")
-_GRANTEE = re.compile(r"(%?[a-z_][\w.-]*)\s+[\w.-]+\s*=")  # one user or group; an alias is in capitals
+"""Matches an empty line or a comment of a sudoers file. `#include` is a directive, and `#1000` is a user id."""
+_GRANTEE = re.compile(r"(%?[a-z_][\w.-]*)\s+[\w.-]+\s*=")
+"""Captures the user or group of a sudo rule, such as `%admin` in `%admin ALL=…`. An alias, in capitals, is no match."""
 _KEYS = re.compile(r"(?:[/~]([^/~]+)/\.ssh/authorized_keys2?|/authorized_keys(?:\.d)?/([^/]+))$")
+"""Captures USER from `/home/USER/.ssh/authorized_keys` in group 1, or from `…/authorized_keys/USER` in group 2."""
 _OWN_ACCOUNT = "pyplay cannot remove its own login account, so the account keeps its access; rerun as another user"
 
 
@@ -41,6 +44,7 @@ class _Login(NamedTuple):
 
     def may_use(self, removal: Removal) -> bool:
         """Whether this login may rely on the resource, which belongs to its user. Another person's key is no risk."""
+        # A key's identity has its fingerprint after a `#`. Unless the entry `is_named`, that cannot be decrypted.
         is_known_key = removal.key.kind == "authorized_key" and removal.entry.is_named
         return not is_known_key or self.keys is None or removal.key.identity.partition("#")[2] in self.keys
 
@@ -53,7 +57,7 @@ async def with_lockouts(
     If the account that pyplay logs in with is itself to be removed, all risky removals fail instead.
     """
     logins: dict[str, _Login] = {}  # by route
-    risky: dict[int, Removal] = {}
+    risky: dict[int, Removal] = {}  # by position in `removals`
     for number, (removal, outcome) in enumerate(zip(removals, outcomes, strict=False)):
         account = _account_of(removal, outcome)
         if outcome.status is not Status.DONE or removal.returns:
@@ -72,7 +76,8 @@ async def with_lockouts(
         loses_sudo = not account and _may_lose_sudo(login, outcome.diff or _rule_as_diff(removal))
         if loses_login or loses_sudo:
             risky[number] = removal
-    # An account that only a role, task or pattern has matched does not count, since `probing_existing` keeps it.
+    # The only risky account is pyplay's own. It has `matched_by` if it is pre-existing and `--prune-existing` names it
+    # by a role, task or pattern instead of its key. `probing_existing` then keeps the account, so it does not count.
     accounts = (removal for removal in risky.values() if removal.key.kind == "user" and not removal.matched_by)
     removes_own_account = any(removal.former is None for removal in accounts)
     result = list(outcomes)
@@ -120,12 +125,12 @@ def _account_of(removal: Removal, outcome: RemovalAnswer) -> str:
         loses_login = not former or any(applied.get(name) != former.get(name) for name in ("password", "shell"))
         loses_group = bool(groups_of(applied) - groups_of(former))
         return removal.key.identity if loses_login or loses_group else ""
-    if outcome.contents and removal.rule.data:  # a home
+    if outcome.contents and removal.rule.data:  # a directory that is removed with its data, such as a home
         return str(applied.get("owner", ""))
     match = _KEYS.search(removal.key.id.file)
     if match is None:
         return ""
-    return match[1] or match[2]  # from `/home/USER/.ssh/authorized_keys`, or from `…/authorized_keys/USER`
+    return match[1] or match[2]
 
 
 async def _login_of(connect: DirectAccess, route: JsonObject) -> _Login:

@@ -83,7 +83,7 @@ def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
         return set()
     graph = RemovalOrder(removals)
     for removal in emptied:
-        graph.hold_up(removal)
+        graph.hold_up(removal)  # `waits_for` then finds the removals that must follow this one
     needed_by_emptied = [removal for removal in removals if graph.waits_for(removal)]
     return {removal.key for removal in (*emptied, *needed_by_emptied)}
 
@@ -137,7 +137,10 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
 
 
 def with_handlers_unless_warned(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the `removals` of a whole destroy with their handlers, unless the user was warned of a lockout there."""
+    """Return the `removals` of a whole destroy with their handlers, which run only if a new login then fails.
+
+    The removals on a machine get no handlers if the user was warned that the destroy may lock pyplay out of it.
+    """
     warned_of = {removal.machine for removal in removals if removal.probe.may_lock_out}
     return [each if each.machine in warned_of else with_all_handlers([each])[0] for each in removals]
 
@@ -209,7 +212,7 @@ class RemovalHandlers:
     def carry_out_batch(self, batch: RemovalBatch, earlier: ByHost | None = None) -> set[str]:
         """Carry out the removals of `batch`, run their handlers, and return the hosts on which one of those fails.
 
-        The `earlier` handlers are already pending, and run too. Raises AuthorError.
+        The `earlier` handlers were pending before these removals, and run too. Raises AuthorError.
         """
         remover, removals = self._remover, batch.removals
         earlier = earlier or {}
@@ -231,7 +234,8 @@ class RemovalHandlers:
         remover.carry_out([removal for removal in removals if removal.key not in late_keys])
         done = remover.recorder.done[done_before:]
 
-        # Drop the pending work of the removals that have failed.
+        # Drop the pending work of the removals that have failed. A removal that follows the handlers has not been tried
+        # yet, and counts as made if another one has succeeded on its machine.
         changed_machines = {removal.machine for removal in done}
         notifying = [*done, *manually_reverted, *(each for each in after_handlers if each.machine in changed_machines)]
         keep_work_of(notifying)
@@ -249,7 +253,7 @@ class RemovalHandlers:
         return failed
 
     def _needing_login(self, removals: Iterable[Removal]) -> list[Removal]:
-        """Return the `removals` that may end the login which their own handlers need."""
+        """Return the `removals` that notify handlers on the machine that they change, and so may lock those out."""
         guard, known_hosts = self._remover.guard, self.runs.project.inventory.hosts
         # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
         if not (guard and guard.opens_connections):
@@ -267,8 +271,8 @@ class RemovalHandlers:
             own_plays = (play for play in plays if Address(removal.claim.address).is_inside(play.address))
             hosts_by_play[next(own_plays, plays[0])].add(removal.claim.host)
         if hosts_by_play:
-            kept = {removal.machine for removal in removals if removal.probe.may_lock_out}
-            self.runs.workers().session.log_in(hosts_by_play, kept, regular_mode())
+            kept_open = {removal.machine for removal in removals if removal.probe.may_lock_out}
+            self.runs.workers().session.log_in(hosts_by_play, kept_open, regular_mode())
 
     def _save(self, pending: ByHost) -> None:
         """Store the `pending` handlers of some hosts, besides those that stay pending there."""
@@ -295,7 +299,7 @@ class RemovalHandlers:
         for host in hosts:
             self._waiting[host] |= pending.of(host)
         self._remover.waiting_hosts = sorted(host for host, handlers in self._waiting.items() if handlers)
-        if failed:  # that may have ended the run before the handlers of other hosts
+        if failed:  # a failure may end the run early, so every host with a handler left counts as failed
             failed.update(filter(pending.of, hosts))
         return failed
 
@@ -309,7 +313,8 @@ class RemovalHandlers:
             deferred.update((host, set(handlers)) for host, handlers in due.items())
         for removal in removals:
             for host, _play, name in removal.notifications.handlers:
-                # A host with `earlier` handlers has failed in them, and so has not returned to service.
+                # A handler in `notifications.pending` belongs to a rolling play, and must not run on a host in service.
+                # A host with `earlier` handlers has failed in them and is still out of service, so it need not wait.
                 if name in removal.notifications.pending and host in due and host not in earlier:
                     deferred[host].add(notification_work(name, "").key)
         deferred.update((host, set(due[host])) for host in self._remover.hosts.unreachable.intersection(due))
@@ -335,7 +340,7 @@ class RemovalHandlers:
     def _warn(self, warning: Diagnostic) -> None:
         """Show the warning that a handler is dropped because it needs something removed. That fails a prune."""
         if warning.code == "handler-given-up":  # `PartialRuns` reports all else
-            self.runs.is_giving_up = True
+            self.runs.is_giving_up = True  # tells `PartialRuns` that the next result is that of the dropped handler
             self._remover.project.warn(warning)
             if self._is_prune:
                 self.code = max(self.code, FAILED)
@@ -352,7 +357,8 @@ class RemovalHandlers:
             failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts), is_limited=True)
             pending.end_includes(() if failed else hosts)
         finally:
-            self._save({host: {} for host in hosts})  # a handler that has run may listen to a deferred name, too
+            # Store the deferred notifications again, since a handler that has just run may listen to one of them, too.
+            self._save({host: {} for host in hosts})
         if failed:
             self.code = max(self.code, runs.workers().context.failed_hosts.exit_code)
         return failed
@@ -372,8 +378,8 @@ def _may_be_named_in_errors(removal: Removal) -> bool:
     package begins with that of the dependency, as `nginx-light` does with `nginx`.
     """
     stem = removal.key.identity.partition(":")[0] + "-"
-    is_named = not removal.is_implied or any(each.identity.startswith(stem) for each in removal.claim.along)
-    is_software = removal.key.kind in ("package", "service") and is_named
+    is_distinctive = not removal.is_implied or any(each.identity.startswith(stem) for each in removal.claim.along)
+    is_software = removal.key.kind in ("package", "service") and is_distinctive
     return (is_software or removal.key.kind == "path") and not removal.entry.is_hidden
 
 
@@ -393,11 +399,12 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
 def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -> dict[str, dict[str, PendingWork]]:
     """Return the `earlier` notifications and those of `removals`, by host and key.
 
-    Each also gets the names of what is removed, so that a handler which fails for lack of those can be given up.
-    `rollout` is that of their batch.
+    Each notification also gets the names of the removed resources. If its handler then fails with an error that names
+    one of them, the handler is dropped instead of staying pending. `rollout` is that of the batch of `removals`.
     """
     pending: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
     removed: defaultdict[str, list[str]] = defaultdict(list)
+    # `with_removed` keeps only the first names, so implied resources such as a package's dependencies come last.
     removals = sorted(removals, key=lambda removal: removal.is_implied)
     for removal in removals:
         for host, play, name in removal.notifications.handlers:

@@ -60,12 +60,13 @@ def search_ledger(
     removals: list[Removal] = []
     kept_for_doubt: list[Removal] = []
     left_memberships: list[Removal] = []
-    undecided: set[str] = set()  # the names of tasks
-    # The claims that no task declares any more. The apply records them, so that later plans know them as old.
+    undecided: set[str] = set()  # the names of the undecided tasks that may manage a kept resource
+    # The claims that no task declares any more, each as (host, `Claim.order`). The apply records them in the ledger.
     undeclared: list[ClaimId] = []
-    left = 0  # the number of resources that earlier prunes have left
+    left_count = 0  # the number of resources that earlier prunes have left
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
-    causes = None
+    causes = None  # finds out why each orphan is no longer declared; made for the first orphan
+    # The pre-existing resources that the user has named for removal, with `--prune-existing` or its setting.
     existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
     experiment = cache(partial(_new_experiment, coverage, trace, ledger))
 
@@ -81,23 +82,25 @@ def search_ledger(
     for scope, view in each_scope(ledger, sorted(scopes), Entries.ALL if with_members else Entries.WITHOUT_MEMBERS):
         recorded = view.entries(scope) if with_members else view.entries_without_members(scope)
         left_keys = {key for key, entry in recorded.items() if entry.ended}
-        entries = reopened(recorded.values(), is_requested)
+        entries = reopened(recorded.values(), is_requested)  # a requested left resource regains its claims
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
-        found, memberships = _removals_in_scope(remover, in_scope, entries, existing)
-        if found:
+        scope_removals, memberships = _removals_in_scope(remover, in_scope, entries, existing)
+        if scope_removals:
             from pyplay.state.removal.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
 
             causes = causes or Causes(project, coverage)
-            for removal in causes.added_to(found, in_scope):
+            for removal in causes.added_to(scope_removals, in_scope):
+                # If the resource stays because it existed before, advise the name to give to `--prune-existing`.
                 advised = existing.advised(removal, causes.whole_role(removal))
                 removals.append(replace(advised, was_left=removal.key in left_keys))
         if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
-            left += count_left(entries, basis.stack, [entry.key.id for entry in entries if in_scope.manages(entry)])
+            managed = [entry.key.id for entry in entries if in_scope.manages(entry)]
+            left_count += count_left(entries, basis.stack, managed)
         undeclared += (
             (claim.host, claim.order)
             for entry in entries
             for claim in entry.claims
-            if not claim.is_of_member and in_scope.is_undeclared(entry, claim)
+            if not claim.is_of_member and in_scope.is_undeclared(entry, claim)  # an archive stands for its members
         )
         if not prunes:
             continue
@@ -105,20 +108,22 @@ def search_ledger(
         staying, tasks = _split_off_undecided(in_scope, _kept_for_doubt(in_scope, entries))
         undecided |= tasks
         kept_for_doubt += _with_commands(remover, staying, existing)
+    # Keep the resources that the same machine still uses under another host name, or that other hosts may need.
     spared = remover.shared.keep_aliased(removals, plan, basis.machines)
     spared = remover.shared.keep_replicated(spared, partial(current_schedule, project), plan)
-    notes = [*map(_undecided_note, sorted(undecided)), *left_note(left)]
+    notes = [*map(_undecided_note, sorted(undecided)), *left_note(left_count)]
     if prunes:
         notes += existing.notes(project.request.prune_existing, project.settings.prune_existing)
         notes += stack_notes(project, ledger, basis.stack, spared)
         notes += _untracked_modules_note(plan)
+    # A user who stays, but loses a group that no task declares any more (`revoked`), counts as undeclared, too.
     undeclared += ((removal.claim.host, removal.claim.order) for removal in spared if removal.revoked)
     orphans = Orphans(
         removals=tuple(spared),
         prunes=prunes,
         notes=(*remover.hosts.notes(), *notes),
         unwanted=tuple(undeclared),
-        access_trials=tuple(left_memberships),
+        access_trials=tuple(left_memberships),  # only probed, to warn of the access that remains
     )
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
 
