@@ -71,7 +71,7 @@ class Preflight:
         for name, host in planned_hosts(plan):
             probed = (step for step in host.steps if _is_probed(step) or (step.scope or name) in identified)
             self._waiting[name] = {step.scope or name for step in probed}
-        self._waiting_ids: set[str] = set()  # the ids of those machines
+        self._waiting_ids: set[str] = set()  # the ids of all machines in `_waiting`
         self._touched_ids: set[str] = set()  # the ids of the machines that a batch may have changed
 
         # What the tasks and the comparisons have shown so far.
@@ -213,6 +213,7 @@ class Preflight:
             machine_id = self._machine_id(step.scope or result.host)
             managed = [resource for resource in step.resources if resource.change is not Change.READ]
             changed = tuple(resource for resource in managed if resource.changes)
+            # A task that fails may have done part of its work, unless the apply has halted the host at it.
             may_have_acted = step.verdict is Verdict.ACTION or (step.verdict is Verdict.FAILURE and not result.halts)
             # An `opaque` change, such as a package's installation, has effects beyond its resource.
             may_change_anything = any(resource.opaque for resource in changed) or (may_have_acted and not changed)
@@ -241,17 +242,17 @@ def _is_probed(step: Step) -> bool:
 
 def _stop_after_facts(iterator: PlayIterator, stop: Task, hosts: Sequence[str]) -> None:
     """Make the task `stop` the next of `hosts`. They gather their facts first, which other hosts may need."""
-    routes: dict[str, tuple[int, ...]] = {}  # by host, its tasks in the new block: 0 gathers facts, and 1 stops it
+    task_indexes: dict[str, tuple[int, ...]] = {}  # by host, its tasks in the new block: 0 gathers facts, 1 stops it
     gathering = stop
     for host in hosts:
         after, task = iterator.peek(host)
-        routes[host] = (1,)
+        task_indexes[host] = (1,)
         is_implicit_gathering = len(iterator.state(host).frames) > 1  # added by `gather_facts`
         if task is not None and is_implicit_gathering and traits_of(task.resolved_action).gathers_facts:
             iterator.commit(host, after)
             gathering = task
-            routes[host] = (0, 1)
-    iterator.insert(Block(tasks=[gathering, stop]), routes)
+            task_indexes[host] = (0, 1)
+    iterator.insert(Block(tasks=[gathering, stop]), task_indexes)
 
 
 def _machine_ids(plan: Plan) -> Mapping[str, str]:

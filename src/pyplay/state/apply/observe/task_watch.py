@@ -73,7 +73,7 @@ class TaskWatch:
         # and `_limits` the messages about scans that were cut short.
         self._unattributed: dict[tuple[str, str], None] = {}  # by host and path
         self._limits: dict[tuple[str, str], None] = {}  # by host and text
-        self._database: Observation | None = None  # set once a scan has seen a database change
+        self._database: Observation | None = None  # set once a scan has seen the account or package database change
         self._uses_secret = False
 
     def around(self, recorder: ItemRecorder, parts: ItemParts) -> ItemParts:
@@ -98,6 +98,7 @@ class TaskWatch:
         if watch is not None:
             limit = min(call.settings.max_diff_size or _MAX_DIFF_SIZE, _MAX_DIFF_SIZE)
             watch.request.update(diff=call.diff, diff_size=limit)
+        # A `script` runs outside the Runner, so it needs a watch of its own. `item.core`: ansible-core executes it.
         is_script = action.name == "script" and not (call.check_mode or item.core)
         may_write = action.may_manage or action.runs_command
         failure: ActionFailed | None = None  # an action plugin may fail after its modules have changed files
@@ -140,14 +141,11 @@ class TaskWatch:
             only_file = declaration.only_file(call.args) if declaration else ""
             secret_options += remote.build(module).secret_options
         secrets = item.base.environment.secrets
-        inputs = [call.args, *watch.inputs]
-        self._uses_secret |= (
-            any(call.args.get(name) not in (None, "", True, False) for name in secret_options)
-            or secrets.occur_in(inputs)
-            or holds_secret(inputs, secrets)
-        )
+        inputs = [call.args, *watch.inputs]  # all that the item has sent to the host
+        has_secret_option = any(call.args.get(name) not in (None, "", True, False) for name in secret_options)
+        self._uses_secret |= has_secret_option or secrets.occur_in(inputs) or holds_secret(inputs, secrets)
         directories = watch.request["directories"]
-        if item.outcome.private:
+        if item.outcome.private:  # as with `no_log`: mask the words in a path that come from the task's variables
             written = [item.task.args, item.task.environment]
             mask = name_mask(written, [call.args, remote.environment], directories, secrets)
             files = [file._replace(shown_path=mask(file.shown_path)) for file in files]
@@ -209,20 +207,31 @@ class TaskWatch:
                 continue
             is_whole_effect = path == seen.only_file
             observation = Observation.WHOLE_EFFECT if is_whole_effect else self._database or Observation.OTHER_EFFECTS
-            is_rule = is_whole_effect and controls_access(resource.id)  # as the module `sudoers` writes it
-            secret = ["content"]  # the attributes to encrypt, and markers for what may be shown
-            if is_secret:
-                secret += [SECRET_TEXT, "target"]
-            if (is_public_text or is_rule) and shows_diff:
-                secret.append(PLAIN_TEXT)
-            if shown_path != path or holds_secret(path, secrets):
-                secret.append(IDENTITY)
-            # No undo restores the files of a task that has changed a database, so their content is not saved.
+            is_access_rule = is_whole_effect and controls_access(resource.id)  # as the module `sudoers` writes it
+            secret = _secret_marks(
+                has_secret_text=is_secret,
+                may_show_text=(is_public_text or is_access_rule) and shows_diff,
+                has_secret_name=shown_path != path or holds_secret(path, secrets),
+            )
+            # `kept` is the undo data. None is saved if the task has changed the account or package database, since no
+            # undo restores the files of such a task.
             kept = resource.kept if is_whole_effect or not self._database else dict[str, object]()
             if item.outcome.private:
                 kept = without_text(kept)
-            marked = replace(resource, secret=tuple(sorted(secret)), kept=kept)
+            marked = replace(resource, secret=secret, kept=kept)
             yield Report(key=Key(machine, "path", path), claim=claim, resource=marked, observation=observation)
+
+
+def _secret_marks(*, has_secret_text: bool, may_show_text: bool, has_secret_name: bool) -> tuple[str, ...]:
+    """Return `Resource.secret` for a changed file: the attributes to encrypt, and markers for what may be shown."""
+    marks = ["content"]
+    if has_secret_text:
+        marks += [SECRET_TEXT, "target"]
+    if may_show_text:
+        marks.append(PLAIN_TEXT)
+    if has_secret_name:
+        marks.append(IDENTITY)
+    return tuple(sorted(marks))
 
 
 def _shown(all_seen: Iterable[_ItemFiles], *, is_secret: bool) -> Iterator[FileChange]:

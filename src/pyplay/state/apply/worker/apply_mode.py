@@ -123,7 +123,7 @@ class ApplyMode(RunMode):
         steps = (step for host in self._plan.hosts.values() for step in host.steps)
         return {stable_address(step.address) for step in steps if step.replacement or step.lifecycle}
 
-    def _replaces(self, task: Task) -> bool:
+    def _has_planned_lifecycle(self, task: Task) -> bool:
         """Whether the plan has a replacement or lifecycle rules for `task`, on any host."""
         return bool(self._lifecycle_addresses) and stable_address(task.address) in self._lifecycle_addresses
 
@@ -137,7 +137,8 @@ class ApplyMode(RunMode):
         if self.ledger_view and self.ledger_view.holding:
             task = self.ledger_view.holding.task_for(context, task, host, contacts_host=contacts_host(task))
         exemption = self._exemption_of(task, host)
-        # In a retried block, a task that no earlier attempt has reached runs for the first time, so it is checked.
+        # `attempt` is set in a block with retries. A task that an earlier attempt has run is exempt from the checks.
+        # Any other task runs for the first time, so it does not count as repeated.
         if task.attempt is not None and not exemption.granted:
             task = replace(task, attempt=replace(task.attempt, is_repeated=False))
         return self._checked(TaskRun(context, task, host, gate), exemption)
@@ -149,12 +150,16 @@ class ApplyMode(RunMode):
         return PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
 
     def _checked(self, run: TaskRun, exemption: PlanExemption, *, is_trigger: bool = False) -> AppliedTask:
-        """Return `run` with the plan's checks around it. A trigger's action has no records or result of its own."""
-        has_lifecycle = run.task.lifecycle or self._replaces(run.task)
+        """Return `run` with the plan's checks around it.
+
+        `is_trigger` means that `run` is the `action_trigger` of another task. It then reports nothing to the ledger,
+        and its changed files are not reported.
+        """
+        has_lifecycle = run.task.lifecycle or self._has_planned_lifecycle(run.task)
         action_run = partial(self._action_run, exemption) if has_lifecycle else None
         work = self._unchecked_rounds.get((run.host, run.task.id))
-        lost = work.lost if work else None
-        departed = work.departed if work else ()
+        lost = work.lost if work else None  # by stopped host, the variables that it will not set
+        departed = work.departed if work else ()  # the stopped hosts of the play
         return AppliedTask(
             run,
             None if is_trigger else self.ledger_view,
@@ -166,7 +171,7 @@ class ApplyMode(RunMode):
             planned_calls=self._planned_calls,
             lost_reads=LostReads(run.host, lost or {}, departed, self._lost_by_skipped_hosts),
             watch=TaskWatch(self._overlaps, reports_files=not is_trigger),
-            upcoming=work and work.upcoming,
+            upcoming=work and work.upcoming,  # the later tasks to check first, if a read differs from the plan
         )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:

@@ -57,9 +57,9 @@ _READING_ARGUMENTS = {
 }
 """The programs that can also write or wait, each with a pattern for the arguments with which it does neither."""
 _VERSION_COMMAND = re.compile(r"[\w./-]+ --version")
-_DIRECTORIES = ("", "/bin", "/usr/bin")
-_OPTIONS = frozenset({"_raw_params", "cmd", "argv", "chdir", "strip_empty_ends"})
-_SHELLS = (None, "/bin/sh", "/bin/bash", "/usr/bin/bash")
+_DIRECTORIES = ("", "/bin", "/usr/bin")  # a program in any other directory may only have a reader's name
+_ACCEPTED_OPTIONS = frozenset({"_raw_params", "cmd", "argv", "chdir", "strip_empty_ends"})  # of `command` and `shell`
+_SHELLS = (None, "/bin/sh", "/bin/bash", "/usr/bin/bash")  # the accepted values of the option `executable`
 _VOLATILE = re.compile(r"/(dev|proc)/")  # reading there may never end, or give another answer each time
 
 # The shell syntax that is accepted: words without `$` or backticks to expand, separators, and discarded output.
@@ -82,11 +82,12 @@ def is_declared(task: Task, settings: Settings) -> bool:
 
 def is_marked_read_only(task: Task, templar: Templar, settings: Settings) -> bool:
     """Whether the project or the task's own keywords let a plan run `task`. Raises AuthorError."""
-    if is_declared(task, settings):
+    if is_declared(task, settings):  # a declared task runs, unless it has `check_mode: true`
         return not flag(templar, task.check_mode, "check_mode", default=False)
     if flag(templar, task.check_mode, "check_mode", default=True):  # it lacks `check_mode: false`
         return False
-    if traits.is_temporary(task, task.args):  # later tasks would find a file that no task has filled
+    # If the plan ran `tempfile`, later tasks would find a real file, but the tasks that fill it are only predicted.
+    if traits.is_temporary(task, task.args):
         return False
     return traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
 
@@ -101,7 +102,10 @@ def is_reading_command(task: Task, args: ModuleOptions) -> bool:
 
 
 def is_reading_command_task(task: Task, settings: Settings) -> bool:
-    """Whether a plan would run `task` for its result, as far as that can be told without rendering it."""
+    """Whether a plan would run `task` for its result, as far as that can be told without rendering it.
+
+    It would with one of the three kinds of evidence above, or if the task is a third-party `_info` or `_facts` module.
+    """
     if is_declared(task, settings) or (traits.is_read(task) and traits_of(task.resolved_action).is_third_party):
         return True
     is_literal_reader = not any(map(is_template, task.args.values())) and is_reading_command(task, task.args)
@@ -207,7 +211,7 @@ def only_reads(action: str, args: ModuleOptions) -> bool:
     only if each of its programs is listed here, and the shell has nothing to do but connect them and expand `*` in
     paths.
     """
-    other_options = args.keys() - _OPTIONS - {"executable"}
+    other_options = args.keys() - _ACCEPTED_OPTIONS - {"executable"}
     if other_options or args.get("executable") not in _SHELLS:
         return False
     line = args.get("_raw_params") or args.get("cmd")

@@ -76,7 +76,8 @@ def _check_lacking_files(recorder: RevisionRecorder, project: Project, plan: Pla
     def lacks(paths: Iterable[str]) -> str:
         return f"the revision lacks {join_names(sorted(map(path_in_project, paths)))}"
 
-    # With an incomplete tree, rsync may delete files on the hosts.
+    # `is_unpacked`: there is no checkout, so only the files that the revision holds are on disk. If `synchronize` sent
+    # an incomplete directory, rsync might delete the missing files on the hosts.
     if recorder.is_unpacked and (lacking := recorder.lacking_files(set(_sent_trees(project, plan)))):
         hint = "run the rollback in a checkout of the project"
         raise AuthorError.of("plan-source", f"{lacks(lacking)}, which synchronize sends", help=hint)
@@ -109,7 +110,7 @@ def _sources(recorder: Recorder, project: Project, plan: Plan, *, is_saved: bool
         extra.sources.add_for_apply(directory)
     uncertain_steps = _uncertain_steps(plan)
     may_read_more = plan.has_work or bool(uncertain_steps)
-    if may_read_more or plan.ledger is not None:
+    if may_read_more or plan.ledger is not None:  # with a ledger, a later rollback may need the files, too
         for path in _step_paths(project, uncertain_steps):
             extra.sources.add_for_apply(path)
         for files in project.inventory.vars_files:
@@ -137,9 +138,9 @@ def _add_named_files(extra: ExtraFiles, project: Project, recorder: Recorder) ->
         extra.add_named_by(task, project.loader.plays[task.play_id].basedir)
         if traits_of(task.resolved_action).name == "include_role" and task.args.get("name") not in loaded_roles:
             _add_all_roles(extra, project)
-    for source in project.options.inventory_sources:  # a script has only been run
+    for source in project.options.inventory_sources:  # the plan has run an inventory script, but has not read it
         extra.sources.add_tree(source)
-    for path, _ in records_of(recorder.records, CONTENT):
+    for path, _ in records_of(recorder.records, CONTENT):  # scan the files that the plan has read for further names
         extra.sources.add_tree(path, is_named=False)
     extra.add_named_in_files(_playbook_dirs(project), _role_dirs(project))
 
@@ -274,4 +275,5 @@ def _may_write_to_controller(step: Step) -> bool:
         return True
     traits = traits_of(step.action)
     is_third_party = not traits.name
+    # An include (a `statement`) has `writes_here` only on behalf of its tasks, which have steps of their own.
     return step.scope == CONTROLLER or is_third_party or (traits.writes_here and not traits.statement)

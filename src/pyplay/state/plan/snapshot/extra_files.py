@@ -79,6 +79,7 @@ class ExtraFiles:
             name for name in names if name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")
         ]
         folders = [name for name in (*_CODE_FOLDERS, *_DATA_FOLDERS) if name in names]
+        # With `is_named=False`, the files get digests, but a revision does not keep their content.
         for name in (*files_and_plugins, *folders):
             self.sources.add_tree(os.path.join(directory, name), is_named=name not in _DATA_FOLDERS)
 
@@ -93,11 +94,13 @@ class ExtraFiles:
         if task.args.get("remote_src"):
             return
         is_include = traits.statement or traits.name == "include_vars"  # a statement is `include_tasks` or the like
-        options = ("_raw_params", "file", "dir") if is_include else traits.local_file
-        sources = [task.args.get(option) for option in options]
+        file_options = ("_raw_params", "file", "dir") if is_include else traits.local_file
+        sources = [task.args.get(option) for option in file_options]
+        # The loop has the file names with `with_fileglob` and the like, and may have them with `src: "{{ item }}"`.
         if task.loop_with in _FILE_LOOPS or any(isinstance(each, str) and "{" in each for each in sources):
             sources.append(task.loop)
         directories = [*_own_directories(task), basedir]
+        # `traits.subdir` is the folder in which the action looks for its file, such as `templates`.
         folders = [name for name in _DATA_FOLDERS if name == traits.subdir or task.loop_with in _FILE_LOOPS]
         for name in strings_in(sources):
             first_word = name.partition(" ")[0] if traits.text == "command" else name  # a script has arguments
@@ -109,13 +112,13 @@ class ExtraFiles:
         while self._mentions:  # `add_tree` has each new file scanned, which may add further mentions
             source, name, is_src = self._mentions.pop()
             directories = [*(each for each in role_dirs if source.startswith(f"{each}/")), *playbook_dirs]
-            # The directory of a `src` may be a whole build, for `synchronize`.
+            # Omit a directory that a `src` names outside the data folders: it may be a whole build for `synchronize`.
             paths = [path for path in _existing(name, directories) if not is_src or os.path.isfile(path)]
             for path in (*paths, *_in_folders(name, directories, _DATA_FOLDERS)):
                 self.sources.add_tree(path)
 
     def _scan(self, path: str, content: bytes) -> None:
-        """Note the files that `content` names, and record the environment variables that it looks up."""
+        """Note the files that `content` names, and record the environment variables it looks up, except passwords."""
         if path.endswith(_SUFFIXES):
             names = (*_looked_up(content), *map(os.fsdecode, _DATA_PATH.findall(content)))
             self._mentions += (_Mention(path, name, is_src=False) for name in names)
@@ -166,7 +169,11 @@ def _looked_up(content: bytes) -> Iterator[str]:
 
 
 def _known_part(name: str) -> str:
-    """Return `name`, or the directory that is known of a template or pattern. That is `.` if none is."""
+    """Return `name` up to the directory before its first template or wildcard.
+
+    For example, `conf/{{ x }}.j2` gives `conf`, and `*.j2` gives `.`. A `{{ role_path }}/` or `{{ playbook_dir }}/` is
+    dropped first.
+    """
     known, *unknown = re.split(r"[{*?\[]", _OWN_DIRECTORY.sub("", name), maxsplit=1)
     return os.path.normpath(os.path.dirname(known) if unknown else known)
 

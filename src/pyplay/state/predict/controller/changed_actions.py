@@ -44,7 +44,10 @@ _MATCHES: tuple[Callable[[Action], object], ...] = (
 
 
 class ChangedActions:
-    """Compares `plan` with the `applied` actions. `guards` says which tasks the plan has evaluated, and how."""
+    """Compares `plan` with the `applied` actions.
+
+    `guards` has a `Guard` for each task that the plan has reached, which says what its conditions and its loop read.
+    """
 
     def __init__(self, project: Project, plan: Plan, guards: Guards, applied: AppliedActions) -> None:
         self._project = project
@@ -126,17 +129,19 @@ class ChangedActions:
             return True
         task = self._tasks[address]
         play = self._project.loader.plays[task.play_id].address
-        if play not in self._plan.hosts[host].plays:
+        if play not in self._plan.hosts[host].plays:  # the host has left the play, if the plan can be sure of that
             return play not in self._plan.undecided_plays and not self._is_partial
         address = stable_address(task.address)
         guard = self._guards.by_host[host].get(address)
-        # It is not dropped if the plan has not reached it (no guard), if the host's state decides (its work is then
-        # done), or if an option such as `--tags` may exclude it. Nor is it if it may still run.
-        if guard is None or guard.reads_state or restricting_option(self._project):
+        if guard is None:  # the plan has not reached the task
+            return False
+        if guard.reads_state:  # its condition reads the host's state, so it is skipped because its work is done
+            return False
+        if restricting_option(self._project):  # an option such as `--tags` may exclude it
             return False
         if any(step.is_uncertain and stable_address(step.address) == address for step in self._plan.hosts[host].steps):
-            return False
-        if guard.reads_play_hosts:  # another host may run it instead
+            return False  # the apply may still run it
+        if guard.reads_play_hosts:  # as with `run_once`, another host may run it instead
             return not self._is_partial and action.address not in self._running_addresses
         return True
 

@@ -47,7 +47,8 @@ class PlanBuilder:
         self._undecided: dict[str, str] = {}
         self._unknown_variables: defaultdict[str, set[str]] = defaultdict(set)
         self._variables: defaultdict[str, SetVariables] = defaultdict(SetVariables)  # by host
-        self._first_work: dict[str, tuple[str, str]] = {}  # for the first two machines with work, the host and address
+        # For each of the first two machines that have work, the host and the address of its first such step.
+        self._first_work: dict[str, tuple[str, str]] = {}
         # By task address and loop position, the latest distinct steps.
         self._variants: defaultdict[tuple[str, int], deque[Step]] = defaultdict(lambda: deque(maxlen=_MAX_VARIANTS))
 
@@ -79,9 +80,13 @@ class PlanBuilder:
         self._steps[host].append(self._deduplicated(step))
 
     def _add_first_work(self, machine: str, host: str, step: Step) -> None:
-        """Record `step` as the first work on `machine`. Mark the same task of the other such host as following it."""
+        """Record `step` of `host` as the first work on `machine`.
+
+        Suppose that web1 and then web2 report one task as their first work. In the apply, web2 may be the faster one.
+        So the steps that web1 has already added for that task are marked with `follows_other_hosts`, too.
+        """
         for other_host, address in self._first_work.values():
-            if address == step.address:  # both hosts run this task, so either may come first in the apply
+            if address == step.address:
                 self._steps[other_host] = [
                     self._deduplicated(_after_other_hosts(each, is_used=False)) if each.address == address else each
                     for each in self._steps[other_host]

@@ -65,11 +65,11 @@ def _applied_hosts(project: Project, ledger: Ledger, stack: str) -> set[str]:
     """Return the hosts whose last apply has succeeded, and is the last run of the stack there."""
     completed: dict[str, str] = {}  # by host, the name of that apply, or "". Names sort by time.
     for run in runs_by_stack(ledger).get(stack, ()):
-        # A rollback skips some tasks, and an apply of a playset does not record its outcome.
-        is_evidence = run.operation == "apply" and run.ended and (run.succeeded or run.incomplete)
-        name = run.name if is_evidence and not run.rolls_back_to else ""
-        completed |= dict.fromkeys(run.seen, name)
-        for hosts in (run.incomplete, *run.unfinished.values()):
+        # An apply records its outcome as `succeeded`, or as its `incomplete` hosts. That of a playset records neither.
+        has_outcome = run.operation == "apply" and run.ended and (run.succeeded or run.incomplete)
+        name = run.name if has_outcome and not run.rolls_back_to else ""  # a rollback skips some tasks
+        completed |= dict.fromkeys(run.seen, name)  # `seen` has the hosts on which any task has run
+        for hosts in (run.incomplete, *run.unfinished.values()):  # these have not completed the run, or one play
             completed |= dict.fromkeys(hosts, "")
     reverting = (run.name for run in read_runs(ledger) if run.stack == stack and run.operation in ("undo", "destroy"))
     last_revert = max(reverting, default="")
@@ -131,6 +131,7 @@ def _needed_hosts(running: set[str], unchanged: Collection[str], dependencies: H
     """Return the `unchanged` hosts that must run because the `running` ones do, each with the reason."""
     needs = list(dependencies.needs)
     for host in sorted(unchanged):
+        # A host that runs a task for others can still skip its remaining tasks, but only if that task `is_separable`.
         shares = (share for share in dependencies.hosts[host].shared.values() if not share.is_separable)
         needs += (Dependency(share.dependents, host, f"it runs '{share.label}' for other hosts") for share in shares)
     reasons: dict[str, str] = {}
@@ -145,7 +146,8 @@ def _needed_hosts(running: set[str], unchanged: Collection[str], dependencies: H
 def _skipped(host: HostPlan, tasks: HostTasks, running: set[str]) -> HostPlan:
     """Return the plan of the skipped `host`, with only the steps that it runs for the `running` hosts."""
     shared = frozenset(address for address, share in tasks.shared.items() if not running.isdisjoint(share.dependents))
-    # The apply stops a host that reads one of these variables, since the plan saw no other host read it.
+    # `ever_lost` has the variables that the skipped host lacks because its tasks do not run. Keep those that no other
+    # host has read in the plan. If a host reads one of them in the apply after all, it is stopped.
     unread = () if ALL_NAMES in tasks.read_by_others else tasks.ever_lost - tasks.read_by_others
     skipped = Skipped(
         steps=host.steps, shared=shared, replayed=frozenset(tasks.replayed), lost=frozenset(map(str.__str__, unread))
@@ -154,6 +156,7 @@ def _skipped(host: HostPlan, tasks: HostTasks, running: set[str]) -> HostPlan:
 
 
 def _without_hosts(play: PlannedPlay, plan: Plan, skipped: Collection[str]) -> PlannedPlay:
+    """Return `play` with its `skipped` hosts. It has work only if a step that remains in `plan` does."""
     steps: Iterable[Step] = (step for host in plan.hosts.values() for step in host.steps if step.counts_as_work)
     has_work = play.has_work and any(Address(step.address).is_inside(play.rollout.play) for step in steps)
     return play._replace(has_work=has_work, skipped=frozenset(skipped))

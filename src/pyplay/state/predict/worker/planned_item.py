@@ -171,7 +171,7 @@ class PlannedItem:
         if step is not None and _is_listed_work(step):
             self._add_listed_work(step)
         is_command = step is not None and not step.is_idle and traits_of(step.action).runs_command
-        if is_command and self._probe.machine() == CONTROLLER:
+        if is_command and self._probe.machine() == CONTROLLER:  # it may rewrite a file of variables that it names
             add_command(self._probe.forecasts, self._item.task.label, self._item.arguments or self._item.task.args)
         if draft.step is not None:
             draft.step = await with_revoked_access(draft.step, self._probe)
@@ -190,13 +190,14 @@ class PlannedItem:
         draft.step = replace(step, irreversible=self._is_irreversible(step, args))
 
     def _mark_variables_if_guessed(self, result: Result) -> None:
-        """If `result` holds only as long as an `UNSEEN` task writes nothing, mark the variables that the item sets.
+        """Mark the variables that the item sets as guessed, if a task that was not run may falsify `result`.
 
-        An example is a `stat` after a command with `changed_when: false`, which the plan has not run. If such a result
-        is a failure, this raises UnknownUseError, since a planned failure would keep the apply from running the task.
+        For example, a plan does not run a command with `changed_when: false`, and assumes that it writes nothing. The
+        result of a later `stat` is then a guess, and so is any result that is computed from it. If a guessed result is
+        a failure, this raises UnknownUseError, since a planned failure would keep the apply from running the task.
         """
         step = self._draft.step
-        cause = self._variables.guessed_after
+        cause = self._variables.guessed_after  # the task that was not run, if the item has read a guessed variable
         # `guessed`: the item has itself read the host after a task that the plan did not run (marked `UNSEEN`).
         if step and step.guessed and self._draft.answer is not None:
             cause = cause or self._probe.forecast.task_with_mark(UNSEEN)
@@ -217,16 +218,20 @@ class PlannedItem:
         is_about_caches = only_refreshes(step.resources) or only_changes_caches(step.calls)
         if step.keywords.handler or is_about_caches or leaves_nothing(task, args, context.settings):
             return False
-        # A third-party module may declare what it can undo. Otherwise the step is reversible if it manages a path.
         if action.is_third_party and contacts_host(task):
-            with suppress(AuthorError):
-                remote = cast("TaskRemote", context.remote(self._recorder.probe_request()))
-                if declaration := remote.declaration(task.resolved_action):
-                    resources = step.outlook.preview or step.managed
-                    changes = [each for each in resources if each.changes and not each.implied]
-                    return not declaration.can_undo(args, changes, context.settings.watched_directories)
-            return not any(each.id.kind == "path" for each in step.managed)
+            return not self._can_undo_third_party(step, args)
         return step.verdict is Verdict.ACTION or action.runs_command or traits.restarts(args)
+
+    def _can_undo_third_party(self, step: Step, args: ModuleOptions) -> bool:
+        """Whether the module declares that it can undo `step`. Without a declaration, whether `step` manages a path."""
+        context = self._item.context
+        with suppress(AuthorError):
+            remote = cast("TaskRemote", context.remote(self._recorder.probe_request()))
+            if declaration := remote.declaration(self._item.task.resolved_action):
+                resources = step.outlook.preview or step.managed
+                changes = [each for each in resources if each.changes and not each.implied]
+                return declaration.can_undo(args, changes, context.settings.watched_directories)
+        return any(each.id.kind == "path" for each in step.managed)
 
     async def _add_expectation(self, predicted: Unknown | None) -> None:
         """Add what the item does if the host stays as it is now. This decides only what the plan's reader is shown.
@@ -366,11 +371,11 @@ class PlannedItem:
     async def _compute(self, call: ActionCall) -> dict[str, Any]:
         """Run an action that needs no host, such as `set_fact`. It runs for real unless its arguments are unknown."""
         name = traits_of(call.task.resolved_action).name
-        if name == "pause":
+        if name == "pause":  # a plan neither waits nor prompts
             reason = f"the answer to '{call.task.label}'"
             return {PREDICTED_RESULT_KEY: self._draft.shape.unknown(reason, changed=False)}
         unknown = unknown_in(call.args)
-        if unknown is not None and name != "set_fact":
+        if unknown is not None and name != "set_fact":  # only `set_fact` can pass an unknown value on
             unknown.refuse()
         try:
             with self._probe.watching_sources():

@@ -34,7 +34,10 @@ if TYPE_CHECKING:
 
 
 class DryRun(Observer):
-    """Checks the handlers that are `due`, by host and key, and the sections of the plays that hosts are `drained` in.
+    """Checks that the handlers, `pre_tasks` and `post_tasks` of an undo have the variables that they need.
+
+    `due` has the handlers that will run, by host and key. `drained` has, by the address of a rolling play, the hosts
+    that will run its `pre_tasks` and `post_tasks` around their removals.
 
     Attributes:
         errors: What is certain to fail, each with its hosts.
@@ -74,21 +77,22 @@ class DryRun(Observer):
         if runs.preparation.unexpanded:  # with the facts, an include such as `setup-{{ os }}.yml` can be read
             set_variables(hosts, _Prompts(runs))
             runs.choose_preparation(hosts)
-        # Some variables come from other hosts through `hostvars`, so run on all hosts.
+        # Some variables come from other hosts through `hostvars`, and an empty limit runs on all hosts.
         if runs.preparation.reads_other_hosts:
             set_variables((), _Prompts(runs))
-        code = set_variables(hosts, self)
-        runs.workers().session.set_aside()  # the approval may take long
+        exit_code = set_variables(hosts, self)
+        runs.workers().session.set_aside()  # the connections are idle while the user decides on the undo
         for play, missing in self._unchecked_hosts.items():
-            was_not_reached = code and any(each.address == play for each in self._plays)  # a failure ended the run
+            # If the playbook has the play, a failure may have ended the run before the hosts reached it.
+            was_not_reached = exit_code and any(each.address == play for each in self._plays)
             if missing and not was_not_reached:
                 problem = (
                     f"the play '{play}' is not in the playbook, or does not target the host; restore its name and hosts"
                 )
                 self.errors[problem] += sorted(missing)
-        if code:
+        if exit_code:
             return
-        runs.prepared.update(hosts)
+        runs.prepared.update(hosts)  # the undo need not repeat the commands that set their variables
         for host, unmatched in self._unmatched_handlers.items():
             for name in sorted(work.name for work in unmatched.values() if work.kind is PendingKind.NOTIFICATION):
                 self.warnings[f"the playbook has no handler '{name}', so the handler remains pending"].append(host)
@@ -111,8 +115,9 @@ class DryRun(Observer):
         if result.unreachable and not result.delegate:
             self.unreachable.add(host)
         subject = f"the task '{task.label}', which sets variables,"
-        skipped = (name for name in self._profiles[task].reads if name in self._runs.preparation.skipped)
-        if names := self._undefined(host, task, (*self._profiles[task].required, *skipped)):
+        # `preparation.skipped` has the variables that are set only by tasks which an undo does not run.
+        never_set = (name for name in self._profiles[task].reads if name in self._runs.preparation.skipped)
+        if names := self._undefined(host, task, (*self._profiles[task].required, *never_set)):
             self.errors[self._undefined_message(subject, names[0])].append(host)
         else:
             self.warnings[f"{subject} currently fails{self._runs.describe_failure(result)}"].append(host)
@@ -153,12 +158,15 @@ class DryRun(Observer):
         return TaskNeeds(str(handler.label), undefined, names_set_by(handler), sets_any_name(handler))
 
     def _check(self, host: str, last_flush: Task, tasks: Sequence[TaskNeeds]) -> None:
-        """Note the first of `tasks` that lacks a variable which none of the play's handlers or earlier `tasks` sets."""
+        """Note the first of `tasks` that lacks a variable which none of the play's handlers or earlier `tasks` sets.
+
+        Variables are looked up as at `last_flush`, the end of the play. A missing one is an error, unless it may still
+        appear: as a fact, from a task that is run again after the removals, or from a task that may set any name.
+        """
         known = {name for handler in tasks_of([self._batch.handlers.block]) for name in names_set_by(handler)}
         may_be_set = False
         for task in tasks:
             if names := self._undefined(host, last_flush, (name for name in task.undefined if name not in known)):
-                # A variable may also come from a module's facts, or be set only after the undo.
                 set_later = self._runs.preparation.variables
                 certain = [name for name in names if not (name.startswith("ansible_") or name in set_later)]
                 if certain and not may_be_set:

@@ -1,4 +1,9 @@
-"""Probe the removals of a prune or destroy, with extra checks for resources that existed before the first apply."""
+"""Probe the removals of a prune or destroy, with extra checks for resources that existed before the first apply.
+
+Such a resource is deleted only if `--prune-existing` names it, which sets `Removal.existing`. If the name is a role, a
+task or a pattern instead of the resource's exact key, it is in `Removal.matched_by`. The host then also checks whether
+a package ships the resource, or pyplay's login needs it.
+"""
 
 from __future__ import annotations
 
@@ -29,21 +34,23 @@ def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) 
     refused = {each.key for each in probed if _is_needed_to_log_in(each)}
     # If the host refuses to delete a path that pyplay has changed, restore it instead.
     refused |= {each.key for each in probed if _is_refused(each) and _was_changed(each)}
-    if refused:  # the other removals may depend on these
+    if refused:  # probe all again, since the other removals may depend on the ones that now stay
         removals = [_without_deleting(each) if each.key in refused else each for each in removals]
         probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
     return _with_probed_advice(remover, probed)
 
 
 def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
-    """Return `removals`, in which a path has the content that the newest of their archives has unpacked over it.
+    """Return `removals`, with `unpacked` set for each path that a newer archive among them has overwritten.
 
-    An archive reports only its new members, so the entry of an overwritten one still describes the first release.
+    For example, app-1.tar creates `app.conf`, and app-2.tar overwrites it. An archive reports only the files that it
+    creates, so the entry of `app.conf` still has the content from app-1.tar. `unpacked` gets that from app-2.tar.
     """
     archives = [each.entry for each in removals if each.key.kind == "archive" and each.stops_managing]
-    unpacked: dict[Key, tuple[str, str]] = {}  # the run and the content
+    unpacked: dict[Key, tuple[str, str]] = {}  # by path, the run of the newest archive, and the file's content in it
     for archive in sorted(archives, key=lambda entry: entry.run):
-        manifest = None if archive.accepted else manifest_of(archive, ledger.content)
+        has_accepted_drift = archive.accepted
+        manifest = None if has_accepted_drift else manifest_of(archive, ledger.content)
         for path, state in (manifest or {}).items():
             content = state[FILE_ATTRIBUTES.index("content")] or ""
             unpacked[archive.key._replace(kind="path", identity=path)] = archive.run, content
@@ -56,7 +63,11 @@ def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list
 
 
 def _with_probed_advice(remover: Remover, removals: Sequence[Removal]) -> list[Removal]:
-    """Probe the advice to use `--prune-existing`, and drop it where it would fail. A line gets a diff with its text."""
+    """Return `removals`, without the advice to use `--prune-existing` where following it would fail.
+
+    Each piece of advice is tried in check mode, as if the user had passed the advised name. For a line or block whose
+    text is not secret, the trial also supplies a diff, so that the user sees what would be removed.
+    """
     advised = (each for each in removals if each.advice.existing_name and each.machine not in remover.hosts.unreachable)
     trials = [replace(as_existing(each), matched_by=each.advice.existing_name) for each in advised]
     lines = [each for each in trials if _shows_line(each)]
@@ -77,10 +88,10 @@ def _with_probed_advice(remover: Remover, removals: Sequence[Removal]) -> list[R
 def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Removal]:
     """Return `removals`, changed so that none restores an old text of the playbook, such as a rotated password.
 
-    Up to 0.9, such a text was saved as the file's original. Only the change records of those runs, which have no
-    `revision`, show where it came from.
+    Up to release 0.9, pyplay could save a text that the playbook had written as the file's original. The runs of those
+    releases have no `revision`. A text is the playbook's own if their change records show that a task declared it.
     """
-    former_texts: dict[Key, object] = {}
+    former_texts: dict[Key, object] = {}  # the contents that the removals would restore
     for removal in removals:
         text = (removal.former or {}).get("content")
         if removal.changes and text and text != (removal.entry.attributes or {}).get("content"):
@@ -88,7 +99,7 @@ def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Remova
     old_runs = [run for run in read_runs(ledger) if not run.revision] if former_texts else []
     own: set[Key] = set()
     for entry in (change.previous for run in old_runs for change in ledger.changes(run.name)):
-        if entry and entry.key in former_texts and not entry.accepted:
+        if entry and entry.key in former_texts and not entry.accepted:  # accepted drift is not the playbook's text
             is_declared = any(claim.present and "content" in claim.watched for claim in entry.claims)
             if is_declared and (entry.attributes or {}).get("content") == former_texts[entry.key]:
                 own.add(entry.key)
@@ -100,7 +111,7 @@ def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Remova
 
 def _was_changed(removal: Removal) -> bool:
     """Whether pyplay has changed a path, and has saved what it was before."""
-    return removal.key.kind == "path" and bool(removal.entry.original and removal.kept)
+    return removal.key.kind == "path" and bool(removal.entry.original and removal.kept)  # `kept` is its undo data
 
 
 def _shows_line(removal: Removal) -> bool:
@@ -113,6 +124,7 @@ def _is_refused(removal: Removal) -> bool:
 
 
 def _is_needed_to_log_in(removal: Removal) -> bool:
+    """Whether pyplay's login may need a resource that the user has not named by its exact key."""
     return bool(removal.matched_by) and removal.probe.may_lock_out
 
 

@@ -1,7 +1,11 @@
 """Decide when each revert of a rollback is made. All are made in their host's own batch.
 
-A resource that the revision manages is restored in the place of its task. Any other revert comes right after the
-`pre_tasks`, since a broken drop-in would fail the revision's tasks. Only what is still in use goes at the end.
+A rollback runs the tasks of an earlier revision. There are three times for a revert:
+
+- If a task of the revision manages the resource, the revert is made just before that task.
+- Otherwise it is made `EARLY`, right after the `pre_tasks`. For example, a broken file that the bad release has added
+  to `conf.d` must be gone before the revision's tasks restart the service.
+- A resource that is still in use is reverted `LATE`, at the end of the play.
 """
 
 from __future__ import annotations
@@ -57,14 +61,15 @@ def slots_of(
     """Return the slot of each of `removals` that changes its host. `entries` are those of the ledger."""
     changing = [each for each in removals if each.changes]
     slots = {each.key: _own_slot(each.claim, goals[each.key], planned, schedule) for each in changing}
-    # The reverts that take the place of a task, by their claimant.
+    # The slots that are just before a task, by the claimant of the reverted resource.
     in_place = {each.claim.claimant: slots[each.key] for each in changing if slots[each.key].task}
     late = read_by_handlers(changing).union(_in_use_through_links(changing, entries, planned))
     for removal in changing:
-        if removal.is_implied and removal.claim.claimant in in_place:  # as the dependencies of a package
+        if removal.is_implied and removal.claim.claimant in in_place:  # a dependency goes with its package
             slots[removal.key] = in_place[removal.claim.claimant]
-        # A file that a handler reads goes last. So does a new user, group or mount, which a service may still use.
-        if removal.key in late or (removal.key.kind in IN_USE_UNTIL_RESTART and not removal.former):
+        # A service may use a user, group or mount until its restart. Without a `former` state, the revert deletes it.
+        may_break_service = removal.key.kind in IN_USE_UNTIL_RESTART and not removal.former
+        if removal.key in late or may_break_service:
             slots[removal.key] = slots[removal.key]._replace(position=LATE, task="")
     for group in by_machine(changing).values():
         _wait_for_later(group, slots)
@@ -73,10 +78,15 @@ def slots_of(
 
 
 def _own_slot(claim: Claim, goal: Goal, planned: RevisionPlan, schedule: Schedule) -> Slot:
-    """Return the slot of the task that manages the resource of `goal`, or else the start of a play."""
+    """Return the slot of the task that manages the resource of `goal`, or else the `EARLY` slot of a play.
+
+    The play is that of the task, or of `claim`. If the host has no such play, its first rolling play is used, or else
+    its first play.
+    """
     host = planned.hosts[claim.host]
     positions = (use.position for use in planned.uses_of(goal) if use.host == claim.host)
     position = next(positions, None)
+    # The resource was managed before the bad release, but no step names it. Its task may be undecided in the plan.
     if position is None and goal.earlier_claim is not None:
         position = planned.undecided_position(claim)
     task = "" if position is None else host.steps[position].address
@@ -92,6 +102,7 @@ def _wait_for_later(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
     for removal in removals:
         by_slot[slots[removal.key]].append(removal)
     graph = RemovalOrder(removals)
+    # `waits_for` returns the first removal passed to `hold_up` that blocks the given one. So pass the latest first.
     for slot in sorted(by_slot, reverse=True):
         for removal in by_slot[slot]:
             graph.hold_up(removal)
@@ -101,7 +112,7 @@ def _wait_for_later(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
 
 
 def _wait_for_parts(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None:
-    """Move each file's slot behind those of its lines that precede it, so that its mode follows its content."""
+    """Revert no file earlier than those of its parts that precede it in `removals`: first content, then mode."""
     of_parts: defaultdict[Key, list[Slot]] = defaultdict(list)
     for key in (removal.key for removal in removals):
         if kind_of(key.kind).is_part:
@@ -113,7 +124,10 @@ def _wait_for_parts(removals: Sequence[Removal], slots: dict[Key, Slot]) -> None
 def _in_use_through_links(
     removals: Sequence[Removal], entries: Mapping[Key, LedgerEntry], planned: RevisionPlan
 ) -> Iterator[Key]:
-    """Yield what stays in use until one of the revision's links is switched, as a release behind `current` does."""
+    """Yield the paths to be deleted that are in use until the revision switches one of its links.
+
+    For example, `current` points to `releases/2/app`. Then all of `releases/2` is in use, if that is to be deleted.
+    """
     deleted = {each.key for each in removals if each.disposition is Disposition.REMOVE}
     in_use: set[Key] = set()  # the links' targets, and the deleted directories around them
     for key in planned.uses.keys() & entries.keys():
