@@ -49,9 +49,11 @@ def apply_readers(ledger: Ledger, requests: Mapping[str, Sequence[Request]], *, 
             digests[name] = digests_of_directories(entries) | argument_digests(entries if probes else ())
         blobs = ledger.blobs(set[str]().union(*digests.values()))
         for name in machines:
+            # The reader gets a view of the ledger that already holds this machine's record and blobs.
             record = {MACHINE.key(name): MACHINE.stored(records, name).document}
+            rows = Fetched(scopes={}, keys={}, documents=record)
             own_blobs = {digest: blobs[digest] for digest in digests[name] if digest in blobs}
-            view = prefetched(ledger, Selection(documents=record), rows=Fetched({}, {}, record), blobs=own_blobs)
+            view = prefetched(ledger, Selection(documents=record), rows=rows, blobs=own_blobs)
             readers[name] = StateReader(view, name, ComparedWith.APPLY, requests[name], probes=probes)
     return readers
 
@@ -95,6 +97,7 @@ class DriftReaders:
         return await replace(reader, ledger=view, requests=requests)(connect)
 
     async def _fetch(self) -> Ledger:
+        """Return a view of the ledger that holds the entries, baselines and blobs that all waiting readers need."""
         waiting, self._waiting = self._waiting, {}
         self._fetching = None
         selection = Selection(
@@ -106,6 +109,7 @@ class DriftReaders:
         rows = Fetched({scope: view.entries_without_members(scope) for scope in selection.scopes}, {}, {})
         entries = [entry for in_scope in rows.scopes.values() for entry in in_scope.values()]
         digests = argument_digests(entries) | manifest_digests(entries)
+        # The entries have named their blobs only now, so a second view adds those on top of the first.
         scopes = Selection(selection.scopes, selection.entries)
         return prefetched(view, scopes, rows=rows, blobs=self._ledger.blobs(digests))
 

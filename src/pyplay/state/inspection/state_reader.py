@@ -153,16 +153,17 @@ class _StateCollector:
         for request in self._reader.requests:
             entry, claim = request.entry, request.claim
             answer.versions[entry.key] = entry.version
-            # A data resource exists only in the ledger, so an unconfirmed change did not happen.
+            # A `data` resource exists only in the ledger. It is reported as absent, so that a change which a crashed
+            # apply has not recorded counts as not made.
             if claim.module == DATA:
                 answer.observed[entry.key] = None
             elif claim.implied and self._compared_with is not ComparedWith.INTENTS:  # such as pip with `requirements`
                 answer.unprobed[entry.key] = ONLY_A_PLAN
-            elif entry.is_named and not claim.unreadable:  # neither is encrypted with another key
+            elif not entry.is_named or claim.unreadable:  # its name or its claim is encrypted with another key
+                answer.unprobed[entry.key] = SECRET
+            else:
                 by_route[dumps(claim.route)][entry.key] = request
                 self._entries[entry.key] = entry
-            else:
-                answer.unprobed[entry.key] = SECRET
         for requests in by_route.values():
             try:
                 await self._read_route(requests)
@@ -214,18 +215,20 @@ class _StateCollector:
     def _name_on_host(self, request: Request) -> ResourceId:
         """Return the name under which a resource is read on the host.
 
-        rpm answers for the intents of dnf, since a repeated call omits the dependencies that are installed by now.
+        After a crash, the packages of a dnf task are looked up with rpm. Repeating the task's call would not do,
+        because dnf no longer reports the dependencies that it has already installed.
         """
         name = request.entry.key.id
         is_from_dnf = name.kind == "package" and short_name(request.claim.module) in ("dnf", "dnf5")
         return name._replace(kind="rpm") if self._compared_with is ComparedWith.INTENTS and is_from_dnf else name
 
     def _read_options(self, request: Request) -> dict[str, Any]:
-        """Return what to read for `request`. A log that was only touched may be large, and need not be hashed."""
+        """Return what to read for `request` besides the basic attributes: a file's digest, and a tree's files."""
         entry = request.entry
         claim = deciding_claim(entry, None)
         if self._compared_with is ComparedWith.INTENTS or claim is None:
             return {}
+        # A file is hashed only if its content matters. A log that a task has only touched may be large.
         is_whole_file = any("content" in each.watched for each in entry.claims)
         options: dict[str, Any] = {"content": is_whole_file or request.content or bool(entry.override)}
         manifest = manifest_of(entry, self._ledger.content)
@@ -258,7 +261,7 @@ class _StateCollector:
         """Whether the call of `claim` now leads to another account or region than when it made the resource."""
         entry = self._ledger.find([key]).get(key)
         args = self._ledger.arguments(claim.arguments)
-        if entry is None or args is None or IDS not in args:
+        if entry is None or args is None or IDS not in args:  # only the calls for cloud resources have `IDS`
             return False
         made_in = json.loads(self._ledger.content(entry.kept) or "{}").get(PLACE)
         remote, args = self._connect.again(claim.route, args, check_mode=True)
@@ -268,10 +271,10 @@ class _StateCollector:
         """Repeat in check mode the calls of `entry` that manage more than has been read, and correct `answer`."""
         replayer = Replayer(self._ledger, self._entries, prober, self.answer)
         is_for_drift = self._compared_with is ComparedWith.READINGS
-        if is_for_drift and not entry.reading:
+        if is_for_drift and not entry.reading:  # with no reading to compare with, ask what the tasks would change
             await replayer.check(entry, claim)
             return
-        # A reading is compared with what has just been read, so only what that does not show needs a call.
+        # The caller compares the attributes that were just read. A call is repeated only for what they do not show.
         await self._probe_unread_options(entry, claim, prober)
         if prober.has_probed_tree(claim):  # no attribute shows which of its files the call would change
             self.answer.differences[entry.key] = set(await prober.differences(claim))
@@ -343,7 +346,7 @@ class _StateCollector:
             answer.new_roots += (root for root in contents.manifest.roots if not (baseline and baseline.covers(root)))
             answer.evidence = await find_changes(remote, baseline, contents, scanner.ignored, self._drifted_files())
         except PyplayError as error:
-            # If no resource was read either, the host is unreachable. Otherwise only the scan's route is refused.
+            # If resources were read before the scan, the host is reachable, and only the scan's route has failed.
             if is_for_drift and isinstance(error, HostUnreachable) and not self._reader.requests:
                 raise
             answer.unwatched.append(f"the watched directories cannot be read: {error}")
@@ -380,13 +383,13 @@ class _StateCollector:
             claim = deciding_claim(entry, None)
             if room <= 0 or claim is None or entry.is_hidden or key.identity in private:
                 continue
-            if key.kind != "path":
+            if key.kind != "path":  # a cron job, sudo rule or key: its own module makes the diff, in check mode
                 args = self._ledger.arguments(claim.arguments)
                 if args is not None and entry.may_show_text and key.id.file not in private:
                     remote, args = self._connect.again(claim.route, args, check_mode=True, diff=True)
                     answer.diffs[key] = await diff_of_part(remote, claim.module, args, key.id.file)
                 continue
-            applied = applied_text(self._ledger, entry)
+            applied = applied_text(self._ledger, entry)  # a whole file is compared with the text that the ledger has
             if applied is None:
                 continue
             remote = self._connect(claim.route, check_mode=True)

@@ -15,8 +15,11 @@ if TYPE_CHECKING:
     from pyplay.base.config.settings import Settings
     from pyplay.ledger.baselines import Manifest
 
+# Besides paths, a pattern may name an "item": an account, a key or a package, as in `user:bob`.
 _ITEM_KINDS = ("user:", "group:", "key:", "package:", "hold:")
-_OTHER_SYNTAX = re.compile(r"^[~^!$]|\$$|\\\.|\s[/*]|[{}]|^\w+:")  # of a shell, a regular expression or .gitignore
+# Signs that a pattern was written for a shell (`~/a`, `{a,b}`, `/a /b`), as a regular expression (`^/a`, `a\.b$`) or
+# for .gitignore (`!a`), or that it names an unknown kind of item (`service:a`).
+_OTHER_SYNTAX = re.compile(r"^[~^!$]|\$$|\\\.|\s[/*]|[{}]|^\w+:")
 _IGNORED = (
     # backups
     *("/etc/passwd-", "/etc/shadow-", "/etc/group-", "/etc/gshadow-", "/etc/subuid-", "/etc/subgid-"),
@@ -57,11 +60,14 @@ def _normalized(pattern: str) -> str:
 def matcher(patterns: Iterable[str]) -> Callable[[str], object]:
     """Return a function that tells whether a path or item matches. A directory's pattern covers its members."""
     alternatives = [translate(_normalized(pattern) + end) for pattern in patterns for end in ("", "/*")]
-    return re.compile("|".join(alternatives) or "(?!)").match
+    return re.compile("|".join(alternatives) or "(?!)").match  # `(?!)` matches nothing
 
 
 def ignored_patterns(settings: Settings) -> list[str]:
-    """Return the patterns of what is not listed. A default does not apply to a path that is watched by name."""
+    """Return the patterns of the changes that drift does not report: `_IGNORED` and the setting `drift_ignore`.
+
+    A pattern of `_IGNORED` is dropped if it matches a path that the user has added to `watched_directories`.
+    """
     named = [path.rstrip("/") for path in settings.watched_directories if path not in WATCHED_BY_DEFAULT]
     defaults = [pattern for pattern in _IGNORED if not (named and any(map(matcher([pattern]), named)))]
     return [*defaults, *(str(_normalized(pattern) or "/") for pattern in settings.drift_ignore)]
@@ -100,6 +106,7 @@ def _why_unmatchable(pattern: str, roots: Sequence[str]) -> str:
         return ""
     if _OTHER_SYNTAX.search(pattern):
         return "use one path for each line or comma, with no wildcards but *, ? and []"
+    # The text before the first wildcard must be inside a watched directory, or lead to one.
     start, *after_wildcard = re.split(r"[*?[]", _normalized(pattern), maxsplit=1)
     if not after_wildcard:
         start += "/"

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 
 _MAX_NAMED = 20
 _OUTSIDE_OF_PLAN = (Reason.UNDECIDED, Reason.LIMITED, Reason.NOT_REACHED, Reason.RUN_ONCE)
-"""The doubts which say that the plan has not looked at a task, and not that the task has omitted its resource."""
+"""The doubts which mean that the plan has not evaluated a task. Its resource may still be declared."""
 
 
 def report_left_access(project: Project, console: Console, orphans: Orphans) -> int:
@@ -82,6 +82,7 @@ class _AccessSearch:
         self._basis = basis
         self._trace = trace
         self._removals = {removal.key: removal for removal in plan.orphans.removals}
+        # The attributes that the plan's tasks declare for each resource, or None if a task removes it.
         self._declared = {
             key_of(name, step, resource): resource.after
             for name, host in planned_hosts(plan)
@@ -89,7 +90,7 @@ class _AccessSearch:
             for resource in step.resources
             if resource.change is not Change.READ
         }
-        self._dependents: dict[Key, list[LedgerEntry]] = {}  # what a server has to drop first, for each candidate
+        self._dependents: dict[Key, list[LedgerEntry]] = {}  # `_dependents_of` each of the `_candidates`
 
     def orphans(self) -> Orphans:
         """Return the plan's orphans with their trials, the lines that report them, and the advice."""
@@ -115,9 +116,10 @@ class _AccessSearch:
 
     def _memberships(self) -> Iterator[Removal]:
         """Yield the group memberships that the prune does not revoke, and that the users still have."""
-        omitted = self._plan.orphans.access_trials
-        states = read_states(self._remover, {each.key: each.claim for each in omitted})
-        for each in omitted:
+        # So far, `access_trials` has only the memberships that the search for orphans has left, one trial per user.
+        trials = self._plan.orphans.access_trials
+        states = read_states(self._remover, {each.key: each.claim for each in trials})
+        for each in trials:
             current = groups_of(states[each.key] or {}) if each.key in states else each.revoked
             if groups := tuple(group for group in each.revoked if group in current):
                 yield replace(each, revoked=groups)
@@ -137,6 +139,7 @@ class _AccessSearch:
         """Yield the orphans that stay and grant access, and note their dependents."""
         remover = self._remover
         hosts = remover.project.inventory.hosts
+        # The entries of a `void` scope may describe a different machine.
         scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.void)
         covered = sorted(scope for scope in scopes if scope not in hosts or remover.hosts.covers_host(scope))
         for scope, view in each_scope(remover.ledger, covered, Entries.WITHOUT_MEMBERS):
@@ -148,25 +151,26 @@ class _AccessSearch:
 
     def _is_staying_orphan(self, entry: LedgerEntry) -> bool:
         """Whether no task declares the resource, and it is still there after the prune."""
-        if entry.key in self._declared:
-            return False
-        removal = self._removals.get(entry.key)
-        if removal is None:  # an earlier prune may have left it, or have kept it for another resource
-            stays = bool(entry.ended) or all(claim.along for claim in entry.claims)
-        elif removal.disposition is Disposition.KEEP:
-            is_outside_plan = removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN)
-            stays = not (is_outside_plan or self._is_skipped_by_host_state(removal.claim))
-        # An account that is restored still exists, and so may still grant access. That does not apply to a user who
-        # only leaves groups (`revoked`), or to the system's own former text of /etc/sudoers.
-        elif removal.disposition is Disposition.RESTORE:
-            stays = not removal.revoked and removal.key.id.file != "/etc/sudoers"
-        else:
-            stays = removal.remains
-        if not stays:
+        if entry.key in self._declared or not self._outlasts_prune(entry):
             return False
         claims = (claim for claim in entry.last_claims if claim.present)
         is_own = all(claim.stack == self._basis.stack and self._remover.hosts.covers(claim) for claim in claims)
         return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
+
+    def _outlasts_prune(self, entry: LedgerEntry) -> bool:
+        """Whether the resource, which no step of the plan declares, remains as an orphan after the prune."""
+        removal = self._removals.get(entry.key)
+        if removal is None:  # an earlier prune may have left it, or have kept it for another resource
+            return bool(entry.ended) or all(claim.along for claim in entry.claims)
+        if removal.disposition is Disposition.KEEP:
+            # It is no orphan if its task may still declare it. `evidence` ends with the doubt that keeps it.
+            is_outside_plan = removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN)
+            return not (is_outside_plan or self._is_skipped_by_host_state(removal.claim))
+        if removal.disposition is Disposition.RESTORE:
+            # An account that is restored still exists, and so may still grant access. That does not apply to a user who
+            # only leaves groups (`revoked`), or to the system's own former text of /etc/sudoers.
+            return not removal.revoked and removal.key.id.file != "/etc/sudoers"
+        return removal.remains
 
     def _is_skipped_by_host_state(self, claim: Claim) -> bool:
         """Whether only facts and registered results skip the task of `claim`, as with `when: not rule.stat.exists`."""
@@ -201,6 +205,7 @@ class _AccessSearch:
 
     def _dependents_of(self, entry: LedgerEntry, entries: Mapping[Key, LedgerEntry]) -> list[LedgerEntry]:
         """Return the databases, grants and the like that stay, and that keep a server from dropping the resource."""
+        # `KINDS` has the kinds of the built-in modules, such as files and packages, which do not count here.
         others = (each for each in entries.values() if each.key.kind not in (*KINDS, entry.key.kind))
         existing = (each for each in others if each.attributes is not None and not self._is_removed(each.key))
         return [each for each in existing if entry.key.id in needs_of(each.key.id, each.needs)]

@@ -105,7 +105,8 @@ def open_undo(
         check_own_run(project, ledger, run, stack)
     playbooks = list(project.load_plays()) if run_handlers else []
     settle_applies(project, ledger, stack, waits=not is_preview)
-    # A run that has failed before its first change may still have drained a host.
+    # `last` must name a run with changes to revert. An exception is a run that failed before its first change, but
+    # may have left hosts drained (`unfinished`): with `drains`, the undo returns them to service.
     needs_changes = name == "last" and not (drains and run.unfinished) and not files_of
     run = check_can_be_undone(ledger, run.name, is_last=needs_changes)  # it may have ended meanwhile
     moves = moves_since(ledger, run.name)  # it is undone under the new names
@@ -174,25 +175,34 @@ class UndoOperation:
 
         self._handlers = RemovalHandlers(remover, stack, playbooks)
         self._handlers.manually_reverted = manually_reverted
-        self._handlers.other_work.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
-        # A run of an older version of pyplay has no record of loads, so any command may have loaded an earlier change.
-        if run.loaded is None:
-            self._handlers.other_work.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
+        self._find_loaded_tasks()
         self._add_loads_of_earlier_tasks()
         self._handlers.runs.undone = self._claims
         pending = self._handlers.pending_for(self._claims)
-        self._pending = sorted({task.host for task in pending})
-        self._has_batches = True  # false if neither the ledger nor the playbook says which those are
+        self._pending = sorted({task.host for task in pending})  # the hosts that have pending handlers
+        self._has_batches = True  # `_rollouts` clears it if neither the ledger nor the playbook has the run's batches
         self._batches = UndoBatches(
             remover, self._handlers, run, self._rollouts(), removals=self._removals, pending=pending, drains=drains
         )
-        # The run's actions, such as commands, are listed as not undone, except on hosts with nothing left to do.
-        finished = self._completed.difference(self._pending)
-        actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.hosts.covers(each.claim)]
-        actions = self._batches.without_repeated(each for each in actions if each.claim.host not in finished)
-        if run.undone and not self._pending:  # an earlier undo has listed them
-            actions = []
+        actions = self._listed_actions(scopes)
         self._shown = tuple(changes.with_observed_files((*self._removals, *actions)))
+
+    def _find_loaded_tasks(self) -> None:
+        """Note the tasks whose changes another task has loaded. Undoing such a change makes its load pending again."""
+        work = self._handlers.other_work
+        work.loaded = loaded_tasks(self.remover.ledger, self.stack, since=self._run.name)
+        # A run of an older version of pyplay has no record of loads, so any command may have loaded an earlier change.
+        if self._run.loaded is None:
+            work.loaded |= {task_key(claim.address) for claim in self._changes.claims_before_commands()}
+
+    def _listed_actions(self, scopes: Sequence[str]) -> list[Removal]:
+        """Return the run's actions, such as commands, to list as not undone. A host with nothing to do has none."""
+        changes, hosts = self._changes, self.remover.hosts
+        finished = self._completed.difference(self._pending)
+        actions = [each for scope in scopes for each in changes.actions_in(scope) if hosts.covers(each.claim)]
+        actions = self._batches.without_repeated(each for each in actions if each.claim.host not in finished)
+        were_listed_by_earlier_undo = self._run.undone and not self._pending
+        return [] if were_listed_by_earlier_undo else actions
 
     def _probe(self, decided: Sequence[Removal]) -> tuple[list[Removal], list[Removal]]:
         """Return the probed removals with their handlers and actions, and those that somebody has already made."""
@@ -240,7 +250,7 @@ class UndoOperation:
 
     @property
     def _other_work(self) -> str:
-        """What there is to run even without a removal."""
+        """The preview's words for what there is to run even without a removal, or "" if there is nothing."""
         if self._playbooks and (self._pending or self._hosts_reverted_manually()):
             return "handlers"
         return "pre_tasks and post_tasks" if self._batches.drained else ""
@@ -316,6 +326,7 @@ class UndoOperation:
         return code
 
     def _show(self, *, ask: bool) -> int | None:
+        """Print the preview, and return what `confirm` does. With `playbooks`, an error in a dry run refuses it."""
         if blocking := self._changes.blocking(self._removals):
             return confirm(self.remover, Orphans(removals=blocking, prunes=True), "undo", ask=ask, refusal=BLOCKED)
         problems: list[str] = []
@@ -377,7 +388,7 @@ class UndoOperation:
                 self._record_completed()
             shown = self._batches.repeat_restarts(self._shown)
             remover.reporter.history.add_left(not_undone(shown))
-            if self._run.loaded is not None:
+            if self._run.loaded is not None:  # only a run that recorded its loads shows which changes had none
                 self._handlers.other_work.discard_unneeded_loads(
                     (*remover.recorder.done, *self._handlers.manually_reverted)
                 )
@@ -386,6 +397,7 @@ class UndoOperation:
             remover.reporter.print_line(line)
         code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))
         unsettled_code = report_unsettled(remover, stack, self._run.name)
+        # The run counts as undone only if nothing of it is left, and the undo has covered all its hosts.
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
         is_incomplete = is_partial or remover.reporter.code or unsettled_code or not_undone(self._removals)
         if not is_incomplete and all(map(remover.hosts.covers, claims)):
@@ -396,7 +408,7 @@ class UndoOperation:
     def _record_completed(self) -> None:
         """Record the hosts on which no removal is left, so that a repeated undo leaves them alone."""
         remover = self.remover
-        if remover.undoes_lockout:  # that covers only some of a host's machines
+        if remover.undoes_lockout:  # the undo of a lockout covers only some of a host's machines
             return
         left = (*remover.recorder.missed(self._removals), *not_undone(self._removals))
         unknown = (entry.claims[0] for entry in unsettled(remover.project, remover.ledger, self.stack))

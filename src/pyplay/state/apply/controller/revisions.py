@@ -90,9 +90,10 @@ class Revisions(ApplyFeature):
             # The hosts that are now at the target revision: they had nothing to revert, or were fully rolled back.
             returned = sorted(share.unaffected | affected.difference(incomplete, apply.plan.unreached))
             self._tell_status(share.target)
-        else:  # the revision was stored before the tasks ran, or by an apply to other hosts
+        else:
+            # The revision is stored already, by `begin` or by an earlier apply. Add the files that this apply has read.
             add_contents(self.recording.ledger, self._name_of(apply.source), apply.source.read_contents())
-        # A host that was down all along says nothing about the revision.
+        # The revision counts as successful even if some hosts were down already when the plan was made.
         unreachable = {host for host in incomplete & hosts.keys() if hosts[host].status is HostStatus.UNREACHABLE}
         succeeded = bool(apply.succeeded or apply.plan.skipped_hosts) and incomplete == unreachable
         failures = dict.fromkeys(sorted(incomplete & apply.failures.hosts), "failed")
@@ -114,10 +115,8 @@ class Revisions(ApplyFeature):
             return
         for path in project.request.playbooks:
             for host in self.apply.working.intersection(self.recording.recorder.seen):
-                finding = Finding(
-                    *playbook_name(project, path), host, str(project.identities.of(host)), ROLLBACK, "", 0
-                )
-                history.add_finding(finding._replace(result=target.name))
+                playbook, address = playbook_name(project, path), str(project.identities.of(host))
+                history.add_finding(Finding(*playbook, host, address, aspect=ROLLBACK, result=target.name, number=0))
 
 
 class RollbackRemovals(Removals):

@@ -42,12 +42,15 @@ SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
 """The options that say what a task acts on, such as a path. They are shown for any module."""
 
 _NOT_SHOWN = "(not shown without --diff)"
-_ANY_SCHEDULE = "@daily "
+_ANY_SCHEDULE = "@daily "  # turns a command into a whole line of a crontab
 _FILE_OPTIONS = options_in({"options": {}, "file_options": True})
-_NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # of a query or a form
+_NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # the position before `?name=` or `&name=` in a query or a form
+# A name with the separator before its value: `token=`, `"token": ` or `<token>`. The group is the name.
 _NAME = re.compile(r"""(?<![\w./@%\[\]-])([\w.%\[\]-]++)\\?["']? *+[=:>] *+""")
-_SCHEME = re.compile(r"\b((?:Bearer|Basic) )\S+")  # of HTTP authentication
+_SCHEME = re.compile(r"\b((?:Bearer|Basic) )\S+")  # the credentials in an HTTP `Authorization` header
+# An option that concerns a secret but does not hold one, such as `update_password` or `password_file`.
 _ABOUT_SECRET = re.compile(r"^update_|_(path|file|dir|size|length|type|usage|method|plugin|algorithm|name)$")
+# A private key in PEM format, or the hash of a password, such as `$6$…` or `{SSHA}…`.
 _KEY_OR_HASH = re.compile(r"PRIVATE KEY|\$(\d[a-z]?|y|apr1|argon2\w*)\$\S{8}|^\{S?SHA\d*\}")
 _TOKEN = re.compile(r"[\w+=.-][\w+/=.-]*")  # one word that is no path
 _LONG_WORD = re.compile(r"[A-Za-z0-9]{20,}")
@@ -61,7 +64,7 @@ class ShownArguments:
 
     def __init__(self, step: Step, hide: Hide, *, is_private_file: bool = False) -> None:
         self._step = step
-        self._text_options = TEXT_OPTIONS if is_private_file else ()  # those that are not shown
+        self._text_options = TEXT_OPTIONS if is_private_file else ()  # the options that show only their public lines
         self._hide = hide
         self._traits = traits_of(step.action)
         self._table = builtin_table(self._traits.name)  # its `names` map each alias to the option's main name
@@ -101,17 +104,11 @@ class ShownArguments:
     def others(self, *, with_text: bool) -> dict[str, Any]:
         """Return the arguments that nothing else shows. Unless `with_text`, omit those that may be a file's text."""
         step = self._step
-        traits = self._traits
-        # `regroups` is true of `add_host` and `group_by`, and `statement` of includes and the like.
-        may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
-        is_idle = step.verdict is Verdict.NONE and (step.settled or step.is_expected_idle)
-        if not may_change or is_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
-            return {}
-        if traits.is_third_party and step.diffs:  # it has said what it does, as with the commands of a device
+        if not self._needs_arguments():
             return {}
         # A step with one of these verdicts has a title for each resource. Others have one with module and `subject()`.
         is_titled_by_resources = step.verdict in (Verdict.CHANGE, Verdict.NONE)
-        listed = step.outlook.preview
+        listed = step.outlook.preview  # what the step would change if it ran now
         if not listed and is_titled_by_resources:
             listed = step.resources
         resources = [resource for resource in listed if not resource.implied]
@@ -133,6 +130,18 @@ class ShownArguments:
         }
         return keywords | arguments
 
+    def _needs_arguments(self) -> bool:
+        """Whether the step may change something, and a reviewer needs its arguments to see what."""
+        step = self._step
+        traits = self._traits
+        # `regroups` is true of `add_host` and `group_by`, and `statement` of includes and the like.
+        may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
+        changes_nothing = step.verdict is Verdict.NONE and (step.settled or step.is_expected_idle)
+        if not may_change or changes_nothing or step.verdict in (Verdict.READ, Verdict.FAILURE):
+            return False
+        # The diff of a third-party module already says what it does, such as the commands that it sends to a device.
+        return not (traits.is_third_party and step.diffs)
+
     def _in_subject(self) -> list[str]:
         """Return the names of the arguments that `subject` shows."""
         if not self._subject:
@@ -147,8 +156,8 @@ class ShownArguments:
         """
         if not resources:
             return set()
-        # With `recurse`, a mode that is right for the directory may still be new for its files. `is_observed` says
-        # whether the resources' attributes show all that the arguments do.
+        # `is_observed` is false if the arguments do more than the attributes show. For example, with `recurse`, a mode
+        # that is right for the directory may be new for its files. An unchanged attribute then does not count as shown.
         affects_more_files = self._traits.observed and not self._traits.is_observed(self._arguments)
         shown_attributes = set[str]()
         shown_values = {"present"}
@@ -159,7 +168,7 @@ class ShownArguments:
             after = resource.after or {}
             shown_attributes.update(name for name in after if not affects_more_files or before.get(name) != after[name])
             shown_attributes.update(resource.unknown)
-            identity = resource.id.identity
+            identity = resource.id.identity  # the title shows it, and so its parts, such as `cron` in `cron:amd64`
             shown_values.update(re.split(r"[#:=\s]", identity), (identity, identity.removesuffix(".service")))
             shown_values.update(str(after[name]) for name in ("type", "target") if name in after)
         shown_attributes.discard("content")  # only a diff shows that
@@ -300,5 +309,5 @@ def _masked_field(text: str) -> str:
 
 
 def _looks_random(text: str) -> bool:
-    """Whether `text` is like the token in the address of a webhook, and unlike a name or a checksum."""
+    """Whether `text` has a long word in mixed case, as a webhook's token does, and a name or a checksum does not."""
     return any(word not in (word.lower(), word.upper()) for word in _LONG_WORD.findall(text))

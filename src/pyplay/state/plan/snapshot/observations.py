@@ -43,6 +43,7 @@ _READ_AGAIN = "read-again"
 _CLOCK_MARK = (_READ_AGAIN, "clock")
 _ASSUMED_STATE = "source"
 _MAX_HASHED_BYTES = 1 << 20
+# A lone `date` command, with no options but those for UTC and the format: `date -u +%s`.
 _DATE_COMMAND = re.compile(r"""(/usr)?(/bin/)?date( +(-u|--utc|-I\w*|--iso-8601\S*|-R|['"]?\+[^;|&$`<>\n]*))*""")
 
 
@@ -64,12 +65,12 @@ def prints_time(command: str) -> bool:
 
 def tells_time(question: inputs.Question) -> bool:
     """Whether `question` is that of a call that returns the present time, such as `lookup('pipe', 'date +%s')`."""
-    match question:
+    match question:  # (kind, name, positional arguments, keyword arguments)
         case ("lookup", str(name), [str(command)], _):
             return short_name(name) == "pipe" and prints_time(command)
         case (_, str(name), [_], {**options}) if short_name(name) == "strftime":
-            return options.get("second") is None
-        case _:
+            return options.get("second") is None  # without that argument, the filter formats the present time
+        case _:  # the template function `now()`
             return question[1:2] == ("now",)
 
 
@@ -140,7 +141,8 @@ def current_result(call: Call, compute: Callable[[], Any], baselines: Mapping[st
 
     planned = read_plainly(call, compute_fresh)
     replay_key = CURRENT.get()
-    # A direct call has a recorded result of its own. Any other call is computed from recorded reads, such as the clock.
+    # Whether `planned` comes from the plan. With `is_direct`, the plan records the call's own result. Any other call
+    # has just been computed again, but from reads that the plan has recorded, such as the clock.
     is_replayed = not fresh if call.effects.is_direct else is_observation(call)
     # Nothing is read again for credentials (`LIVE`), inside another lookup (`NESTED`), or in a trial rendering.
     if not is_replayed or replay_key in (LIVE, NESTED) or isinstance(replay_key, ReplayOnly):
@@ -184,7 +186,7 @@ def _states(path: str) -> list[str]:
 
 
 def _state(path: str, *, by_content: bool) -> str:
-    """Return a digest of what a reader finds at `path`. It ends with a slash if the reader lists it."""
+    """Return a digest of the file or directory `path`. If `path` ends with a slash, the directory's names count."""
     name = path.rstrip("/") or "/"
     with inputs.watching_paths(None):
         try:

@@ -33,10 +33,11 @@ if TYPE_CHECKING:
 _TICK_NS = 20_000_000  # the clock of file times lags by up to one tick of the kernel
 _SECOND_NS = 1_000_000_000
 _MAX_WORDS = 2_000
+# A word of a shell command, without a leading `$PWD/`. The first group is not empty if the word follows `cd`.
 _WORD = re.compile(r"""(\bcd\s+['"]?)?(?:\$\{?PWD\}?"?/)?([^\s'"`;|&<>()=,]+)""")
-_BACKGROUND = re.compile(r"(?<![&<>|])&(?=\s|$)")
-_SOURCE = re.compile(r"\.(ya?ml|j2)$|/(group|host)_vars/")
-_GALAXY_MARK = "meta/.galaxy_install_info"
+_BACKGROUND = re.compile(r"(?<![&<>|])&(?=\s|$)")  # the `&` of `server &`, but not of `&&` or `2>&1`
+_SOURCE = re.compile(r"\.(ya?ml|j2)$|/(group|host)_vars/")  # the path of a playbook, a template or a file of variables
+_GALAXY_MARK = "meta/.galaxy_install_info"  # the file that ansible-galaxy writes into each role that it installs
 
 
 class Author(Enum):
@@ -125,6 +126,7 @@ class OwnWrites:
         self._position = 0  # in the log
         self._tasks: dict[str, _Task] = {}
         self._directories = [os.path.realpath(each) for each in (*snapshot.projects, snapshot.directory)]
+        # The project's directories themselves, and all their parents.
         self._above_project = {parent for each in self._directories for parent in _with_parents(each)}
         roots = [str(project_root(Path(each))) for each in self._directories]
         repositories = [each for each in self._above_project if os.path.exists(os.path.join(each, ".git"))]
@@ -151,7 +153,8 @@ class OwnWrites:
             return Author.APPLY
         if any(task.is_command for task in running):
             return Author.APPLY if self._is_installed(real, running) or self._is_ignored(real) else Author.UNKNOWN
-        # A task may have written the file before this change, so the plan's copy may be outdated, too.
+        # No running task explains the change. But if a finished task may have written the file before somebody else
+        # did, the plan's copy may be outdated, too.
         is_build_product = any(task.is_command for task in earlier) and self._is_ignored(real)
         return Author.UNKNOWN if is_build_product or self._is_named(path, real, earlier) else Author.SOMEBODY_ELSE
 
@@ -166,7 +169,10 @@ class OwnWrites:
         return list(self._tasks.values())
 
     def _is_named(self, path: str, real: str, tasks: Iterable[_Task]) -> bool:
-        """Whether one of `tasks` names `path` or a directory above it. A command's `.` does not name every file."""
+        """Whether one of `tasks` names `path`, its `real` path, or a directory above either.
+
+        For a command, the project's directory and its parents do not count. Otherwise `ls .` would name every file.
+        """
         names = {*_with_parents(path), *_with_parents(real)}
         for_modules = set(map(_digest, names))
         for_commands = {_digest(name) for name in names if os.path.realpath(name) not in self._above_project}

@@ -65,15 +65,15 @@ def leave_undecided(
     affects_later_tasks = open_ended or action.regroups  # `add_host` and `group_by` change the inventory
     # `harmless`: the step counts as no change, whether or not it runs.
     harmless = not affects_later_tasks and (not contacts_host(task) or draft.is_harmless(args))
-    # An apply lets a task that counts as no change only read from a network device. So one that may send more must be
-    # listed as work.
+    # During an apply, a `harmless` task may only read from a network device. So a task that may configure the device
+    # cannot be `harmless`. The lines that it may remove there are noted, since a later task may declare them.
     on_device = draft.recorder.may_reach_device() and not (harmless and _only_reads_device(task, args))
     if on_device:
         harmless = False
         draft.probe.removed_lines.add(task.label, to_stored(args or task.args))
 
     unknown = Unknown(uncertainty.reason, uncertainty.decided_by)
-    if action.gathers_facts:  # of the facts that the host has, only those that earlier tasks may change
+    if action.gathers_facts:  # a fact keeps its known value, unless an earlier task may change it
         draft.set_unknown(altered_facts(item.base.scope.get("ansible_facts"), draft.probe.forecast), unknown)
     draft.set_unknown([*(variables or ()), *traits.fact_names(task, args)], unknown)
 
@@ -82,7 +82,7 @@ def leave_undecided(
         draft, lifecycle, uncertainty, harmless=harmless, open_ended=open_ended, on_device=on_device
     )
 
-    # Of a host that does not exist yet, not even the facts' names are known.
+    # `ABSENT` marks a host that an earlier task has yet to create. Not even the names of its facts are known.
     if open_ended or (action.gathers_facts and draft.probe.forecast.task_with_mark(ABSENT)):
         draft.mark_variables(OPEN_ENDED)
         draft.step = replace(draft.step, open_ended=True)
@@ -141,6 +141,6 @@ def _may_report_change(draft: ItemDraft, args: ModuleOptions, *, harmless: bool)
     task = draft.item.task
     if traits.never_changed(task):
         return False
-    # The setting `read_only_tasks` declares that a task changes nothing, but not that it reports so.
+    # A task that the setting `read_only_tasks` lists is `harmless`, but may still report `changed`, as a command does.
     declared = is_declared(task, draft.item.context.settings)
     return bool(not harmless or declared or task.changed_when or traits.is_temporary(task, args))

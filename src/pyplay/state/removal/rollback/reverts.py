@@ -89,9 +89,9 @@ class Reverts:
     _planned: RevisionPlan
     _gone: set[Key]  # the resources that need no revert any more
     _kept: dict[Key, str]  # the goals that will not be reached, each with the reason
-    _leftovers: list[remainder.Leftover]  # what else remains, whatever the apply does
-    _certain_lines: list[str]  # the same, for what is known only as a line
-    _settings: list[Removal]  # the files that show whether a described module's action is reverted
+    _leftovers: list[remainder.Leftover]  # what remains whatever the apply does, such as backups and commands' effects
+    _certain_lines: list[str]  # more of what remains in any case, already worded for the user
+    _action_files: list[Removal]  # the files that show whether the revision's own task has reverted an action
     _named_files: set[Key]  # the files of commands that are reported already
 
     def __init__(
@@ -109,7 +109,7 @@ class Reverts:
             with_revision=share.with_revision,
             reads_all=subject.named is not None,
         )
-        self._chosen: set[Key] | None = None  # the resources that are reverted
+        self._chosen: set[Key] | None = None  # the resources that are reverted; None until the first plan is made
         self.needs_new_plan = False
         self.slots: dict[Key, Slot] = {}
         self.remaining: list[str] = []
@@ -133,8 +133,10 @@ class Reverts:
         claims = (each.entry.claims[0] for each in changed)
         plays = [play.address for play in project.loader.plays.values()]
         rolling = [play for play in project.loader.plays.values() if play.serial]
-        added = [goal for goal in self._goals.values() if _may_fail_its_task(goal) and goal.key not in self._transient]
-        self._assumed = {goal.key for goal in added}
+        assumed = [
+            goal for goal in self._goals.values() if _may_fail_its_task(goal) and goal.key not in self._transient
+        ]
+        self._assumed = {goal.key for goal in assumed}
         self.holding = Holding(
             ledger=self._ledger,
             roles=self._roles,
@@ -147,7 +149,7 @@ class Reverts:
             free={*self._hosts_without_past, *self.share.free},
             removed=self._removed_since(),
             frozen=changes.superseded,
-            reverts=_reverts_by_host((goal, Address(goal.claim.address).nearest(plays)) for goal in added),
+            reverts=_reverts_by_host((goal, Address(goal.claim.address).nearest(plays)) for goal in assumed),
         )
         return self.holding
 
@@ -155,6 +157,8 @@ class Reverts:
         """Return the hosts that the ledger first saw in the newer runs. A revert would remove all that they have."""
         first = min((run.name for run in self.subject.taken_runs), default="")
         claims = (claim for entry in self._changes.entries.values() for claim in entry.claims)
+        # A host is known if it has a claim from before the first of those runs, or if they changed an existing entry.
+        # `Claim.order` is the claim's time in microseconds, and the names of runs sort by time.
         known = {claim.host for claim in claims if timed_name(claim.order / 1e6) < first}
         known.update(goal.claim.host for goal in self._changes.goals.values() if goal.records[0].previous)
         return {goal.claim.host for goal in self._goals.values()} - known
@@ -168,6 +172,7 @@ class Reverts:
 
     def added_to(self, plan: Plan, project: Project, console: Console) -> Plan:
         """Return `plan` with the reverts, which are probed on the hosts. Raises AuthorError."""
+        # The ledger's entries for a `void` host may describe a different machine.
         if plan.ledger and (moved := [host for host in plan.ledger.void if host in self._roles.affected]):
             message = f"{join_names(moved)} is not the machine that the last apply has changed"
             hint = "omit that host with --limit; to return it, check the revision out, correct the inventory, and apply"
@@ -188,7 +193,8 @@ class Reverts:
         removals = [replace(each, rolling_play=self.slots.get(each.key, _NO_SLOT).play) for each in removals]
         self._hold_for(removals)
         reverted = {key: slot.task for key, slot in self.slots.items()}
-        # The first plan assumed these reverts, each at the start of its play. If they differ, its forecast was wrong.
+        # The first plan expected the `_assumed` reverts, each at the start of its play, where a slot's task is "".
+        # If the real ones differ, its forecast was wrong.
         is_as_assumed = reverted == dict.fromkeys(self._assumed, "")
         self.needs_new_plan = is_first and (not is_as_assumed or self._freezes_planned_resource())
         if not self.needs_new_plan:
@@ -213,12 +219,17 @@ class Reverts:
         return replace(plan, hosts=hosts)
 
     def _choose(self, probed: partial[list[Removal]]) -> list[Removal]:
-        """Set `_chosen` to the resources to revert, and return their removals. Tasks handle those that cannot be."""
+        """Set `_chosen` to the resources whose goals no task reaches, and return their removals.
+
+        If a resource cannot be restored from the record, but a task of the revision manages it, it is left to the task.
+        """
         planned, goals = self._planned, self._goals
         for key, goal in list(goals.items()):
+            # A host without a recorded past has no state to return to. Neither has an `overwritten` file, whose former
+            # state is only that of an archive that the newer runs unpacked. The revision's task then decides the state.
             is_managed = bool(planned.uses_of(goal))
             if is_managed and (goal.claim.host in self._hosts_without_past or key in self._newer.overwritten):
-                del goals[key]  # the record has no state that the host has run with
+                del goals[key]
         due = {key for key, goal in goals.items() if goal.claim.host in planned.hosts and not planned.reaches(goal)}
         # Another run has changed these since, so a revert would lose that change.
         due -= self._changes.superseded
@@ -275,33 +286,34 @@ class Reverts:
     def _with_removals(
         self, plan: Plan, remover: Remover, removals: Sequence[Removal], actions: RevisionActions
     ) -> Plan:
-        """Return `plan` with `removals` in the place of its orphans, and note what will remain."""
+        """Return `plan` with `removals` in the place of its orphans, and note for `verify` what will remain."""
         planned = self._planned
         affected = self._roles.affected & planned.hosts.keys()
-        dropped = self._unreverted_actions(remover, actions, affected)
-        files = remaining_files(self._ledger, self.share.target.stack, affected, removals, lambda _: False)
+        unreverted = self._unreverted_actions(remover, actions, affected)
+        files = remaining_files(self._ledger, self.share.target.stack, affected, removals, is_removed=lambda _: False)
         self._leftovers = [
-            *map(_leftover_of_action, dropped),
+            *map(_leftover_of_action, unreverted),
             *remainder.backups(self._goals.values(), self._ledger),
             *remainder.unrecorded(self._goals.values(), self._changes.emptied, planned),
             *remainder.lost_data(self._goals.values(), remover),
             *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, _NO_SLOT).task),
         ]
-        self._certain_lines = [*notes_on(files), *self._doubts(plan, remover.project)]
+        self._certain_lines = [*notes_on(files), *self._unlisted_remains(plan, remover.project)]
         self._named_files = {Key(machine, "path", file.path) for machine, file in files}
-        self._named_files.update(each.key for each in self._settings)
+        self._named_files.update(each.key for each in self._action_files)
         self._gone = {each.key for each in removals if each.gone}
         self._kept = self._reasons_to_keep(removals)
         unreached = (remainder.leftover_of(self._goals[key], reason) for key, reason in self._kept.items())
         notes = self._note_remaining(unreached)
 
+        # The plan lists the reverts, the actions that cannot be undone, and the claims that only the ledger drops.
         keys = {removal.key for removal in removals}.union(planned.held)
         released = (each for each in plan.orphans.removals if each.disposition is Disposition.RELEASE)
         forgotten = (*(each for each in released if each.claim.host in affected), *self._forgotten_entries(affected))
         reason = f"cannot be undone: {_UNKNOWN_EFFECT}"
         shown = [
             *self._with_own_entries(removals),
-            *self._newer.with_observed_files(replace(each, reason=reason) for each in dropped),
+            *self._newer.with_observed_files(replace(each, reason=reason) for each in unreverted),
             *(each for each in forgotten if each.key not in keys),
         ]
         if self.slots:
@@ -317,7 +329,7 @@ class Reverts:
         return replace(plan, orphans=orphans)
 
     def _unreverted_actions(self, remover: Remover, actions: RevisionActions, hosts: Collection[str]) -> list[Removal]:
-        """Return the actions that only the newer runs have made on `hosts`. This also sets `_settings`."""
+        """Return the actions that only the newer runs have made on `hosts`. This also sets `_action_files`."""
         new = [each for each in self._changes.actions if each.claims[0].host in hosts and not actions.has(each)]
         kept = [Removal(entry=each, claims=each.claims, disposition=Disposition.KEEP) for each in new]
         by_task = {each.claim.claimant: each for each in kept if has_reported_change(each)}
@@ -329,7 +341,7 @@ class Reverts:
             for task, action in by_task.items()
             if remover.rules.declaration(action.claim) and actions.has_task(action.claim)
         }
-        self._settings = list({file.key: file for files in files_by_task.values() for file in files}.values())
+        self._action_files = list({file.key: file for files in files_by_task.values() for file in files}.values())
         return [action for task, action in by_task.items() if not files_by_task.get(task)]
 
     def _reasons_to_keep(self, removals: Sequence[Removal]) -> dict[Key, str]:
@@ -357,14 +369,17 @@ class Reverts:
         from pyplay.state.removal.rollback.lasting_options import lasting_options  # noqa: PLC0415  # it loads workers' code
 
         goals = [goal for goal in self._goals.values() if goal.claim.host in self._planned.hosts]
+        # If a removal restores `former` attributes and has a `reason`, that says what remains. It does not count.
         restored = self._gone.union(each.key for each in remover.recorder.done if not each.reason or not each.former)
         unmet = remainder.unmet_goals(remover, goals, self._planned, restored, run)
         reasons = {goal.key: self._kept.get(goal.key, reason) for goal, reason in unmet}
+        # The other goals were met by the revision's tasks, but an option that only the newer runs set may still apply.
         set_again = self._goals.keys() - reasons.keys() - restored
         reasons |= lasting_options(remover, (goal for goal in goals if goal.key in set_again))
         left = [remainder.leftover_of(self._goals[key], reason) for key, reason in reasons.items()]
-        left += remainder.unmet_settings(remover, self._settings)
+        left += remainder.unmet_settings(remover, self._action_files)
 
+        # Finally, look for remaining files that commands created in the newer runs or in a rollback.
         hosts = self._planned.hosts.keys() - self._hosts_without_past
         all_records = (*self._changes.records, *self._ledger.changes(run))
         records = [each for each in all_records if any(claim.host in hosts for claim in each.entry.last_claims)]
@@ -395,6 +410,7 @@ class Reverts:
                 continue
             for key, entry in self._ledger.entries(scope).items():
                 is_new = entry.claims and all(map(is_from_newer_run, entry.claims))
+                # Nothing can be reverted if it already matched its task, or if its update saved nothing (an archive).
                 is_overwritten = key in self._goals and kind_of(key.kind).saves_nothing
                 if is_new and (entry.ownership is Ownership.OBSERVED or is_overwritten) and key not in planned.uses:
                     reason = "only a newer revision declared it, and it leaves nothing to revert"
@@ -405,7 +421,7 @@ class Reverts:
         is_reverted = removal.key in self._newer.chosen and (removal.changes or removal.gone)
         return self._newer.entry_after_undo(entry, removal) if is_reverted else without_claims(entry, removal)
 
-    def _doubts(self, plan: Plan, project: Project) -> Iterator[str]:
+    def _unlisted_remains(self, plan: Plan, project: Project) -> Iterator[str]:
         """Yield a line for each reason why more may remain than the ledger lists."""
         if expired := [run.name for run in self.subject.taken_runs if run.trimmed]:
             yield f"Not rolled back: what {join_names(expired)} changed, because that undo data has expired."
@@ -479,7 +495,10 @@ def _reverts_by_host(reverts: Iterable[tuple[Goal, str]]) -> dict[str, list[Reve
 
 
 def _may_fail_its_task(goal: Goal) -> bool:
-    """Whether the revision's task, if it has one, may fail unless the resource is reverted first, as at a downgrade."""
+    """Whether the first plan must assume the revert of `goal`, since the revision's task may fail without it.
+
+    That holds for a resource that the newer runs first claimed or gave another type, and for a package's downgrade.
+    """
     earlier, now = goal.earlier_claim, goal.records[-1].entry.attributes or {}
     has_other_type = goal.state is not None and now.get("type", goal.state.get("type")) != goal.state.get("type")
     return earlier is None or has_other_type or goal.key.kind == "package"
