@@ -45,7 +45,7 @@ _DESCRIPTIVE_OPTIONS = frozenset({
     "shell", "enabled", "version", "_name",
 })  # fmt: skip
 _CONTENT_OPTIONS = ("checksum", "_size")  # they are computed from the content of a file
-_CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")
+_CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")  # the first is a login in a URL, `://bob:pw@`
 _CREDENTIALS_TO_LINE_END = re.compile(f"(?:{_CREDENTIALS.pattern}).*")
 _MAX_LAYOUT_CHARS = 1 << 17  # a larger file has no diff, by default
 # A part of a file is named `PATH#SELECTOR`. These selectors hold a digest of the task's text.
@@ -109,30 +109,36 @@ class Secrecy:
     def _text_markers(self, call: Call, content: bytes | str | None) -> list[str]:
         """Return the markers that say what may be shown later of the text which `call` writes to a file.
 
-        Most arguments are encrypted only as a precaution, so encryption alone does not tell that the text is secret.
+        `SECRET_TEXT` forbids showing the text, and `PLAIN_TEXT` allows it. The markers are needed because most
+        arguments are encrypted only as a precaution, so encryption alone does not tell that the text is secret.
         """
         changes_text = any(resource.changes and _has_text(resource) for resource in call.resources)
         if self._private or not self._shows_diff:
             return [SECRET_TEXT]
         text = content.decode("utf-8", "replace") if isinstance(content, bytes) else ""
-        spans = self._secrets.spans(text)
-        is_small = len(text) <= _MAX_LAYOUT_CHARS
-        if is_small or not spans:  # of a large text, it only matters whether it has any secret
-            # Credentials that are no known secret have no known end, so the rest of their line counts.
-            for found in _CREDENTIALS_TO_LINE_END.finditer(text):
-                if not self._secrets.spans(found[0]):
-                    spans.append(found.span())
+        spans = self._secret_spans(text)
         is_secret = bool(spans) or holds_secret(call.args, self._secrets)
-        # A line's text is the task's own argument. That of a cron job, a sudo rule or a key may be shown as well.
-        is_known = any(resource.id.kind == "part" or controls_access(resource.id) for resource in call.resources)
-        if not (is_secret or changes_text or is_known):
+        # The text of a line, a cron job, a sudo rule or a key is in the task, so it is known even if nothing changes.
+        is_declared_text = any(each.id.kind == "part" or controls_access(each.id) for each in call.resources)
+        if not (is_secret or changes_text or is_declared_text):
             return []
         markers = [SECRET_TEXT if is_secret else PLAIN_TEXT]
         # A layout says where the secrets are in the text, so that the rest can be shown. Text without a known secret
-        # gets none, since it may have been read from the file, together with that file's secrets.
-        if spans and is_small and (layout := layout_of(text, sorted(spans))):
+        # gets no layout: the task may have read that text from the file, with secrets that the run does not know.
+        if spans and len(text) <= _MAX_LAYOUT_CHARS and (layout := layout_of(text, sorted(spans))):
             markers.append(LAYOUT + layout)
         return markers
+
+    def _secret_spans(self, text: str) -> list[tuple[int, int]]:
+        """Return the start and the end of each known secret in `text`, and of all that looks like credentials."""
+        spans = self._secrets.spans(text)
+        if len(text) > _MAX_LAYOUT_CHARS and spans:  # a large text gets no layout, so one secret is enough to know
+            return spans
+        # It is not known where a password after `password=` ends, so the rest of its line counts as secret.
+        for found in _CREDENTIALS_TO_LINE_END.finditer(text):
+            if not self._secrets.spans(found[0]):
+                spans.append(found.span())
+        return spans
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
         """Whether the argument `name` may be stored unencrypted.
@@ -165,7 +171,9 @@ class Secrecy:
         before = resource.before or {}
         after = resource.after or {}
         identity = resource.id.identity
-        names = set(kind_of(resource.id.kind).secret)  # the attributes that are always secret for this kind
+        # `names` collects the secret attributes, starting with those that are always secret for this kind. It may also
+        # get one of the markers `IDENTITY` and `SELECTOR`, which are about the resource's name.
+        names = set(kind_of(resource.id.kind).secret)
         if self._private:
             names |= {*before, *after} - {"type"}
             # A `no_log` task that deletes something may be meant to destroy a secret, so its text is not saved for an
@@ -182,7 +190,7 @@ class Secrecy:
         if is_secret_job or has_private_name or reveals_secret([identity, *resource.needs]):
             names.add(IDENTITY)  # the resource's whole name is secret
         elif (encrypted and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
-            names.add(SELECTOR)  # only what follows the "#" is
+            names.add(SELECTOR)  # only the part of the name after the "#" is secret
         return replace(resource, secret=tuple(sorted(names))) if names else resource
 
     def _has_literal_name(self, identity: str) -> bool:

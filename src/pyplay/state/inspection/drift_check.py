@@ -80,6 +80,7 @@ class DriftCheck:
         self._not_in_inventory: list[str] = []
         for scope in ledger.scopes(stack):
             self._assign(scope)
+        # By machine, the header that says how its baseline was taken, or None if the machine has no baseline.
         self._headers = headers_of(ledger, {*self._hosts, *self.scopes} if project.settings.watched_directories else ())
         # A machine with a baseline is scanned even if it has no resources.
         applied = self._hosts if stack is None else {record.host for record in self._records}
@@ -119,14 +120,21 @@ class DriftCheck:
         document = document_of(self._reports, accepted=acceptance.takes_all)
         if accepted:
             document["unmatched"] = [project.secrets.mask(pattern) for pattern in acceptance.unmatched]
-        # A host that the inventory lacks may have been retired. That is certain only if the inventory was read in full,
-        # and is the one for these machines.
-        is_related = project.options.limit or not project.inventory.hosts.keys().isdisjoint(self._reports)
-        if self._not_in_inventory and not (is_related and all(project.inventory.parsed.values())):
+        if self._not_in_inventory and not self._is_inventory_reliable():
             document |= {"complete": False, "not_in_inventory": self._not_in_inventory}
         elif not project.options.limit:
             document["not_in_inventory"] = self._not_in_inventory
         return masked(project, document)
+
+    def _is_inventory_reliable(self) -> bool:
+        """Whether a recorded host that the inventory lacks can be taken as retired, so that the check is complete.
+
+        It cannot if a source was unreadable. Without `--limit`, it also cannot if the inventory has none of the checked
+        machines, since it may then be the wrong inventory.
+        """
+        inventory = self._project.inventory
+        is_related = self._project.options.limit or not inventory.hosts.keys().isdisjoint(self._reports)
+        return bool(is_related and all(inventory.parsed.values()))
 
     def for_status(self) -> dict[str, Any]:
         """Check the hosts after another command, and return the same data for counting. Secrets are not masked."""
@@ -134,11 +142,12 @@ class DriftCheck:
         return document_of(self._reports, accepted=False)
 
     def _scanners(self) -> dict[str, Scanner]:
-        """Return the scanners by machine. Without a baseline, a scanner later takes the route of the resources."""
+        """Return each machine's scanner. It uses the route of the baseline, or without one, that of the resources."""
         settings = self._project.settings
         headers = {name: header for name, header in self._headers.items() if header or name != CONTROLLER}
         routes: dict[str, JsonObject] = {name: header.route if header else {} for name, header in headers.items()}
-        # Another playbook may have taken the baseline as root. A stack without root scans as the login user.
+        # Another playbook may have taken the baseline as root. If this stack never becomes root on the machine, scan as
+        # the login user instead.
         of_root = [name for name, route in routes.items() if self._stack is not None and route.get("ansible_become")]
         for machine, view in each_scope(self._ledger, of_root, Entries.WITHOUT_MEMBERS):
             claims = (claim for entry in view.entries_without_members(machine).values() for claim in entry.claims)
@@ -172,13 +181,14 @@ class DriftCheck:
         self._add_reports({name: answers[name] for name in answers if name not in self._reports})
         self._add_stacks()
         for record in self._records:
-            self._add_unreadable(record)
+            self._add_host_record(record)
 
     def _add_reports(self, answers: _Answers) -> None:
         """Make the reports on `answers`, whose rows are read from the ledger together."""
         ledger = self._ledger
         states = [answer for answer in answers.values() if isinstance(answer, MachineState)]
-        self._note_secret_files(states)  # before accepting replaces the digests of the layouts
+        # Do this first: accepting drift replaces the recorded digests that tell where a file's secrets are.
+        self._note_secret_files(states)
         trees = ledger.find([key for state in states for key in state.trees]).values()
         changed = [state.machine for state in states if state.evidence.changes]
         scopes = {scope for machine in answers for scope in self.scopes[machine]}.union(changed)
@@ -201,14 +211,16 @@ class DriftCheck:
         drifted = [each for each in compared if each.comparison.has_drifted]
         findings, upgrades, describer = self._explain(view, history, answer, drifted)
         accepted = acceptance.select(drifted, findings, upgrades, answer.commands)
-        if not acceptance.takes_all:  # the report is about what remains
+        # If the user accepts all drift, the report lists it as usual. If patterns select a part, the report only names
+        # the accepted changes, and lists the others as drift.
+        if not acceptance.takes_all:
             report.accepted = [each.entry.label for each in accepted.resources]
             report.accepted += [*map(describer.shown, accepted.names), *(each.path for each in accepted.command_paths)]
             findings, upgrades = accepted.other_findings, accepted.other_upgrades
-            answer.commands |= dict.fromkeys(accepted.command_paths, True)
-        settled = () if acceptance.takes_all else {each.entry.key for each in accepted.resources}
+            answer.commands |= dict.fromkeys(accepted.command_paths, True)  # True means no drift
+        no_longer_drifted = () if acceptance.takes_all else {each.entry.key for each in accepted.resources}
         for each in compared:
-            comparison = Comparison() if each.entry.key in settled else each.comparison
+            comparison = Comparison() if each.entry.key in no_longer_drifted else each.comparison
             report.add_entry(each.entry, comparison, answer.diffs.get(each.entry.key, {}), each.run)
         report.add_other_findings(answer, self._project.settings, accepts_all=acceptance.takes_all)
         if findings or upgrades:
@@ -216,6 +228,7 @@ class DriftCheck:
         for finding in findings:
             report.add_run(finding.run)
 
+        # Write the accepted changes to the machine's entries, its host records and its baseline.
         self._accept_resources(view, answer, accepted.resources)
         self._forget_paths(accepted.command_paths)
         baselines = BaselineUpdate(self._project.settings, self._ledger)
@@ -232,15 +245,17 @@ class DriftCheck:
         Returns the unmanaged changes, the package upgrades, and the object that describes both. The `drifted` resources
         gain their side effects, and the regular run that caused them, if any.
         """
-        machine, evidence = answer.machine, answer.evidence
+        machine, evidence = answer.machine, answer.evidence  # `evidence` is how the scan differs from the baseline
         recorded = view.entries_without_members(machine).values() if evidence.changes else ()
         entries = [entry for entry in recorded if entry.is_named and entry.key not in self._given_up]
         hosts = {machine}
         if machine == CONTROLLER:  # a host with a local connection has its own name in the history
             known = (*entries, *(each.entry for each in drifted))
             hosts.update(claim.host for entry in known for claim in entry.claims)
+        # A `creates` or `removes` path that no longer skips its command is already reported as drift of that command.
         command_paths = {each.path for each, is_done in answer.commands.items() if is_done is False}
         changes = [change for change in evidence.changes if change.name not in command_paths]
+        # The baseline lacks the changes of an `open_run`, which scanned the machine only at its start. Omit them, too.
         if changes and (header := self._headers.get(machine)) and header.open_run:
             open_run = history.with_end(header.open_run, hosts)
             changes = [change for change in changes if not open_run.has_changed(change.name, change.time)]
@@ -271,7 +286,7 @@ class DriftCheck:
         """Return how each entry differs from `answer`, if at all. Obsolete ones go into `_given_up` instead."""
         scopes = [scope for scope in self.scopes[answer.machine] if scope != answer.machine or not answer.is_replaced]
         recorded = (entry for scope in scopes for entry in view.entries_without_members(scope).values())
-        entries = (entry for entry in recorded if entry.key in answer.versions)
+        entries = (entry for entry in recorded if entry.key in answer.versions)  # those that the check covered
         compared: list[Compared] = []
         for entry in sorted(entries, key=lambda entry: entry.shown):
             comparison = compare(view, entry, answer)
@@ -294,7 +309,8 @@ class DriftCheck:
         for resource in resources:
             entry = resource.entry
             claim = deciding_claim(entry, None)
-            user = claim.limited_user if claim else ""  # who has observed it
+            # A user without full rights could have forged the answer, so the entry notes which user has given it.
+            user = claim.limited_user if claim else ""
             accepted = with_drift_accepted(view, entry, answer, resource.comparison, transaction)
             transaction.put.append(writer.with_note_of_user(user, entry, accepted, transaction, changes=False))
         view.write(transaction)
@@ -318,7 +334,7 @@ class DriftCheck:
         for machine, report in self._reports.items():
             report.stacks.update(path.stack for path in self._command_paths[machine])
 
-    def _add_unreadable(self, record: HostRecord) -> None:
+    def _add_host_record(self, record: HostRecord) -> None:
         """Report what only `record` knows: that its host was rebuilt, or has trees that rsync copied.
 
         If the user accepts all drift, this also clears the mark of the rebuilt host.

@@ -44,7 +44,7 @@ class TreeState(NamedTuple):
 
 
 def top_of(key: Key) -> str:
-    """Return the directory of a tree."""
+    """Return the directory of a tree. In an identity of the form `PATH#SELECTOR`, a `#` in the path is `//23`."""
     return key.identity if key.kind in ("path", "checkout") else key.id.file.replace("//23", "#")
 
 
@@ -58,7 +58,8 @@ def recursive_aspects(claim: Claim, args: ModuleOptions) -> set[str]:
 def tree_request(
     key: Key, claim: Claim, args: ModuleOptions, manifest: Manifest, listings: Sequence[str] = (), *, below: bool
 ) -> dict[str, Any]:
-    """Return the request for the files in `manifest` and in `listings`, and perhaps for all that is `below`."""
+    """Return the request for the files in `manifest` and `listings`. `below` adds all else in the tree's directory."""
+    # `state[0]` is a file's type, or None if that is not compared. The host then does not read the file's content.
     request: dict[str, Any] = {
         "top": top_of(key),
         "paths": "".join(f"{path}\0" for path, state in manifest.items() if state[0] is not None),
@@ -85,7 +86,7 @@ def tree_state(text: object) -> TreeState | None:
         return None
     if not all(is_list(paths) and all(isinstance(path, str) for path in paths) for paths in (*listed, below)):
         return None
-    own: dict[str, Any] | None = None
+    own: dict[str, Any] | None = None  # the tree's own attributes, of which only those of a checkout are accepted
     if is_map(attributes):
         own = {}
         for name in {"commit", "repo"}.intersection(attributes):
@@ -95,6 +96,7 @@ def tree_state(text: object) -> TreeState | None:
 
 
 def _is_state(state: object) -> bool:
+    """Whether `state` is a valid `FileState`, or None for a missing file."""
     if state is None:
         return True
     if not is_list(state) or len(state) != len(FILE_ATTRIBUTES):

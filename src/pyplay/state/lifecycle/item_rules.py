@@ -219,7 +219,8 @@ class ItemRules:
                 evaluated[name] = _evaluate_flag(templar, name, raw_value)
         if rules.prevent_destroy is not None:
             evaluated["place"] = str(rules.places["prevent_destroy"])  # a refusal says where the rule was set
-        # None means that the watched tasks are not resolved. Unless a plan fills them in, the recorded ones stay.
+        # `WATCHES` holds the tasks that `replace_triggered_by` names, which only a plan resolves. The value None tells
+        # the ledger to keep the ones that it has recorded.
         if rules.replace_triggered_by is not None:
             evaluated.setdefault(WATCHES, None)
         for name in (*FLAGS, TRIGGERED_BY):
@@ -355,9 +356,10 @@ class ItemRules:
 def _evaluate_flag(templar: Templar, name: str, raw_value: Any) -> bool:
     """Evaluate a boolean rule. If a plan cannot know it yet, assume the value that is safest for the resource."""
     try:
-        return flag(templar, raw_value, name, default=name == "destroy")
+        return flag(templar, raw_value, name, default=name == "destroy")  # only `destroy` is true by default
     except UnknownUseError:
-        return name not in ("destroy", FORCE_DESTROY)
+        permits_removal = name in ("destroy", FORCE_DESTROY)  # the other rules protect the resource
+        return not permits_removal
 
 
 def _with_finding(call: RemoteCall, finding: Callable[[], Finding]) -> RemoteCall:

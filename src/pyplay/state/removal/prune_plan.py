@@ -78,12 +78,9 @@ def with_removals(
     plan = _with_probed(remover, plan, basis, orphans)
     plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
     removals = with_handlers(project, plays_by_host, plan.orphans.removals)
-    if orphans.prunes:
+    if orphans.prunes:  # the plan is made with `--prune`
         removals = with_rolling_plays(remover, plan, trace, removals)
-        files = remaining_files(ledger, basis.stack, plays_by_host, removals, removed_from(project, plan))
-        paths = tuple((machine, file.path) for machine, file in files)
-        notes = (*plan.orphans.notes, *notes_on(files))
-        plan = replace(plan, orphans=replace(plan.orphans, notes=notes, remaining_files=paths))
+        plan = _with_remaining_files(remover, plan, basis.stack, removals)
     notes = (*plan.orphans.notes, *rolling_notes(removals))
     command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
     removals = _with_old_marked(ledger, basis.stack, (*removals, *kept_for_doubt), prunes=orphans.prunes)
@@ -92,12 +89,22 @@ def with_removals(
     return replace(plan, orphans=with_left_access(remover, plan, basis, trace)) if orphans.prunes else plan
 
 
+def _with_remaining_files(remover: Remover, plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
+    """Return `plan` with the observed files that deleted tasks have created, and that `removals` do not remove."""
+    files = remaining_files(remover.ledger, stack, plan.hosts, removals, removed_from(remover.project, plan))
+    paths = tuple((machine, file.path) for machine, file in files)
+    notes = (*plan.orphans.notes, *notes_on(files))
+    return replace(plan, orphans=replace(plan.orphans, notes=notes, remaining_files=paths))
+
+
 def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:
     """Return `removals`, with `is_old` on the orphans that an earlier apply has already found and not removed."""
     last_declared = LastDeclared(ledger, stack) if removals and not prunes else None
 
     def is_old(removal: Removal) -> bool:
-        return all(map(last_declared.has_ended, removal.claims)) if last_declared else removal.is_left_again
+        if last_declared:  # without `--prune`: the last apply already found that no task declares the resource
+            return all(map(last_declared.has_ended, removal.claims))
+        return removal.is_left_again  # with `--prune`: an earlier prune left the resource, and so does this one
 
     return tuple(each.with_advice(is_old=True) if is_old(each) else each for each in removals)
 
@@ -111,7 +118,9 @@ def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -
 
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
     replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
-    orphans, probed = _probe_removals(remover, orphans, remover.shared.keep_aliased(replaced, plan, basis.machines))
+    # Keep the resources that are still in use under another inventory name of the same machine.
+    replaced = remover.shared.keep_aliased(replaced, plan, basis.machines)
+    orphans, probed = _probe_removals(remover, orphans, replaced)
     return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
 
 
@@ -140,8 +149,8 @@ def _probe_removals(
         return replace(orphans, removals=others), probed_replaced
     _check_prevent_destroy(remover.ledger, others)
     probed = probe_orphans(remover, [*replaced, *others], diff=True)
-    # Without `--diff`, keep only the diffs of lines and of files that grant access. The name of a line is often a
-    # digest, so only its text says what goes.
+    # Without `--diff`, keep only the diffs of lines and of files that grant access. A line's resource is often named by
+    # a digest, so the user needs the diff to see which line is removed.
     if not remover.project.options.diff:
         probed = tuple(
             each if kind_of(each.key.kind).is_part or controls_access(each.key.id) else each.with_probe(diff=None)
@@ -178,7 +187,7 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
 
 
 def _earlier_suspects(ledger: Ledger, plan: Plan, stack: str) -> list[LedgerEntry]:
-    """Return the orphans that may be why hosts fail in `plan`: those that their last apply named when it failed.
+    """Return the orphans that may be why hosts fail in `plan`: a failed apply was to prune them, but they remain.
 
     For example, an orphaned site file makes `nginx -t` fail. If that task has `check_mode: false`, it fails in every
     later plan, too. Such a plan is incomplete, so it cannot find the orphan itself.
@@ -194,6 +203,7 @@ def _earlier_suspects(ledger: Ledger, plan: Plan, stack: str) -> list[LedgerEntr
 
     def is_suspect(claim: Claim) -> bool:
         last_apply = last_applies.get(claim.host, "")
+        # A run's record identifies each of these claims by `order`, the time at which the claim was first recorded.
         return claim.order in suspects_by_run.get(last_apply, ())
 
     entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())

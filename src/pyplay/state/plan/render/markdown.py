@@ -129,16 +129,19 @@ def _shortened(lines: Sequence[str], room: int) -> list[str]:
 
 
 def _rank(line: str) -> int:
-    """Return 0 for a removal or failure, 1 for another title or a line that only a few hosts have, and 2 otherwise."""
-    if line.startswith(INDENT):
-        return 1 if f"{ARROW}only " in line else 2
-    return 0 if line.lstrip().startswith(("-", "x ")) else 1
+    """Return how important a line of the text output is, from 0 (most) to 2 (least)."""
+    if line.startswith(INDENT):  # a detail of a paragraph: an attribute, or a line of a diff
+        applies_to_few_hosts = f"{ARROW}only " in line  # as in "mode: 0600  ← only web3"
+        return 1 if applies_to_few_hosts else 2
+    is_removal_or_failure = line.lstrip().startswith(("-", "x "))  # the sign of a paragraph's first line
+    return 0 if is_removal_or_failure else 1
 
 
 def _sign_first(line: str) -> str:
     """Move a line's sign to the first column, where a `diff` block needs it for its colours."""
-    if line.startswith(INDENT):
+    if line.startswith(INDENT):  # in a line of a diff, the `+` or `-` follows the 8 spaces of `INDENT`
         return re.sub(r"^( {8})([-+])", r"\2\1", line)
+    # A paragraph starts with a sign of up to three characters: "  + user ann" becomes "+   user ann".
     return re.sub(r"^( +)([-+~!?=x/]{1,3}) ", r"\2\1 ", line)
 
 

@@ -73,7 +73,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.remote import TaskRemote
 
 
-_REVERTS = "the reverts"
+_REVERTS = "the reverts"  # the forecast's task name for what a rollback restores from the record
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 
 
@@ -186,7 +186,7 @@ class ItemProbe:
     def _add_reverts(self) -> None:
         """In a rollback, add to the forecast what is reverted before this item."""
         view = self.recorder.ledger_view
-        if view is None or view.holding is None:
+        if view is None or view.holding is None:  # only a rollback has a `holding`
             return
         if reverts := tuple(view.holding.reverts_before(self._item, self.machine)):
             marks = (OPAQUE,) if any(each.opaque for each in reverts) else ()
@@ -277,11 +277,12 @@ class ItemProbe:
         """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError.
 
         For some actions this also connects to the host, or notes in the forecast that the host may be created first.
+        `files.has_changes` says that an earlier task changes something on the controller, and so may create the host.
         """
         task = call.task
         args = call.args
-        # `raw` and `script` contact no host in check mode, so connect here. Otherwise later tasks would take a host
-        # that is down for one that this task will create.
+        # `raw` and `script` contact no host in check mode, so connect here. Otherwise, later tasks would assume that a
+        # host which is down is one that this task will create.
         if traits_of(task.resolved_action).name in ("raw", "script") and not self.files.has_changes:
             await cast("TaskRemote", call.remote).reach()
         # The playbook expects that this host may not be up yet, so an earlier task on the controller may start it.
@@ -316,6 +317,7 @@ class ItemProbe:
                 answer, self.transfer = await probe_transfer(call, self.recorder, self.forecasts)
             else:
                 answer, self.unknown_content = await run_with_known_content(call)
+        # Local facts may come from scripts on the host, whose output an earlier task may change.
         facts = answer.get("ansible_facts")
         if is_map(facts) and facts.get("ansible_local") and self.forecast.first_writer:
             self.has_fact_scripts = await _has_fact_scripts(call)
@@ -361,7 +363,8 @@ class ItemProbe:
     def _defer_if_lines_removed(self, answer: Result) -> None:
         """Leave a device's item undecided if it may add again what an earlier one removes. Note what it removes."""
         diffs = content_diffs(answer.get("diff"))
-        if not diffs or REQUESTS not in diffs[-1]:  # its module only reads
+        # For a module that would change the device, the last diff has the requests and commands that it would send.
+        if not diffs or REQUESTS not in diffs[-1]:
             return
         commands = [diffs[-1][REQUESTS], diffs[-1][COMMANDS]]
         # The arguments of the module have the text of a `src`, too.
@@ -433,7 +436,8 @@ class ItemProbe:
         diffs = content_diffs(answer.get("diff"))
         if self.transfer is not None or not self.has_changing_source():
             return diffs
-        if traits_of(self._item.task.resolved_action).name != "copy":  # its text is made from all its sources
+        # A `copy` has one diff for each source. Other actions, such as `template`, make one text from all sources.
+        if traits_of(self._item.task.resolved_action).name != "copy":
             return ()
         current: list[Mapping[str, Any]] = []
         for diff in diffs:
@@ -509,4 +513,4 @@ async def _has_fact_scripts(call: ActionCall) -> bool:
     """Whether the directory from which `call` has gathered local facts has a program among them."""
     args = {"paths": call.args.get("fact_path") or "/etc/ansible/facts.d", "patterns": "*.fact", "file_type": "any"}
     finding = await examine(call.remote, "ansible.builtin.find", args, Terms())
-    return any(is_map(file) and file.get("xusr") for file in finding.result.get("files", ()))
+    return any(is_map(file) and file.get("xusr") for file in finding.result.get("files", ()))  # xusr: executable

@@ -4,7 +4,8 @@
 
 - Which loads are pending? A task has changed a file, and the run ended before a later task with `when: conf is
   changed` could load it. The next apply makes the first task report `changed` again.
-- Which services have stopped? One that keeps running without its unit file is pending work until then.
+- Which services have stopped? A service that keeps running after its unit file was removed counts as pending work
+  until it stops.
 """
 
 from __future__ import annotations
@@ -47,7 +48,9 @@ class LedgerWork:
         self._project = project
         self._opening = opening
         self._pending: dict[str, dict[str, PendingWork]] = {}  # by host and key
-        self._rows: defaultdict[tuple[str, str], dict[WorkKey, str]] = defaultdict(dict)  # their stored form
+        # The same work as it is stored, by (host, key). Several inventories may have a host of the same name, so a
+        # row's `WorkKey` adds `marks` to the key. They identify the machine for which the work was recorded.
+        self._rows: defaultdict[tuple[str, str], dict[WorkKey, str]] = defaultdict(dict)
         self._unsaved: defaultdict[str, dict[WorkKey, str | None]] = defaultdict(dict)  # by host; None deletes
         self._written: dict[tuple[str, str], Document] = {}  # as they were stored, by kind and name
         self.running: dict[str, Holder] = {}  # by host, another running apply, whose pending work is ignored here
@@ -80,7 +83,7 @@ class LedgerWork:
             values = self._stored.get(host, {})
             pending = self._pending[host] = {}
             for row, value in values.items():
-                # `marks` identifies the machine that was notified. Another host of the same name does not get the work.
+                # Skip the work that was recorded for another machine with the same host name.
                 if self._project.identities.owes(host, row.marks):
                     pending[row.key] = PendingWork.parse(row.key, value)
                     self._rows[host, row.key][row] = value
@@ -101,7 +104,8 @@ class LedgerWork:
         unsaved = self._unsaved[str.__str__(host)]
         for row, value in self._rows.pop((host, key)).items():
             unsaved[row] = None
-            # If it is not certain that `host` is the one that was notified, the handler stays pending for that one.
+            # After a change of address, `host` may or may not be the machine that was notified. The work then stays
+            # pending, with a further mark which says that `host` has done it.
             if marks := self._project.identities.after_run(host, row.marks):
                 unsaved[WorkKey(key, marks)] = value
 
@@ -114,7 +118,8 @@ class LedgerWork:
         with self._opening() as (ledger, stack):
             changes = {stack_digest(stack) + host: each for host, each in self._unsaved.items()}
             keys = set(map(PENDING.key, changes))
-            # An apply writes after many tasks. What it wrote last need not be read: a wrong version is a conflict.
+            # An apply writes often, so reuse the documents of the last write instead of reading them again. If another
+            # process has changed one since, its version differs, and the write ends in a conflict.
             known = Fetched({}, {}, self._written) if keys <= self._written.keys() else None
             view = prefetched(ledger, Selection(documents=keys), rows=known)
             written: dict[tuple[str, str], Document] = {}
@@ -193,7 +198,7 @@ async def _have_ended(units: Sequence[str], connect: DirectAccess) -> list[str]:
     remote = connect.probing({"ansible_become": False})
     ended: list[str] = []
     for unit in units:
-        pattern = shlex.quote(unit.replace("@.", "@*."))  # a template stands for all its instances
+        pattern = shlex.quote(unit.replace("@.", "@*."))  # the template `app@.service` covers `app@1.service`
         result = await remote.raw(f"systemctl list-units --state=active --no-legend --plain -- {pattern}")
         if result.get("rc") == 0 and "not-found" not in str(result.get("stdout")).split():
             ended.append(unit)

@@ -3,6 +3,9 @@
 An apply notes each resource that it changes and then restores. In the next plan, the same steps are *standing* if they
 have the same arguments and order, and start from the same state: they are counted instead of listed. The plan
 cannot rely on its own prediction, since a command between the steps makes that uncertain.
+
+The subject of a change is its resource, or the whole file of a line or a block. If one task changes a subject from
+state A to B, and a later task changes it back to A, both steps are recorded.
 """
 
 from __future__ import annotations
@@ -36,14 +39,14 @@ def _subject_of(host: str, step: Step, resource: Resource) -> Key:
 def _state_before(resource: Resource) -> str:
     """Return the state before a change. If only a file's text changes, that is the digest of the text."""
     before = resource.before or {}
-    if content := before.get(FILE_CONTENT):
+    if content := before.get(FILE_CONTENT):  # a line or a block has the digest of its whole file here
         return content
     return before["content"] if _changes_only_text(resource) else dumps(resource.before)
 
 
 def _transition_of(resource: Resource) -> Sequence[str]:
     """Return the states of the subject before and after a change that has been made."""
-    if resource.edit:
+    if resource.edit:  # for a line or a block, the digests of the whole file before and after
         return resource.edit
     after = (resource.after or {})["content"] if _changes_only_text(resource) else dumps(resource.after)
     return _state_before(resource), after
@@ -56,6 +59,7 @@ def _changes_only_text(resource: Resource) -> bool:
 
 
 def _inputs_of(step: Step) -> str:
+    """Return a digest of the step's task, loop item, delegate, route and arguments."""
     calls = [(call.module, portable_arguments(call.args)) for call in step.calls if call.resources]
     text = ascii([stable_address(step.address), step.key, step.scope, dict(step.route), calls])
     return hashlib.sha256(text.encode()).hexdigest()
@@ -66,23 +70,21 @@ def _digest(codec: RowCodec, inputs: str, states: Iterable[str]) -> str:
 
 
 class _Change(NamedTuple):
-    """A step that changed `host`. `inputs` is a digest of its task and arguments.
-
-    `lacked` has each subject that it changed. The value is true if the step added a line or block that was missing.
-    """
+    """A step that changed `host`. `inputs` is a digest of its task and arguments."""
 
     host: str
     inputs: str
-    lacked: dict[Key, bool]
+    adds_part: dict[Key, bool]  # for each subject that it changed, whether it added a missing line or block
 
 
 class AppliedReversals:
-    """Finds the steps of an apply that a later step reverses. A subject is a resource, or the file around a line."""
+    """Finds the steps of an apply that a later step reverses."""
 
     def __init__(self, codec: RowCodec) -> None:
         self._codec = codec
         self._changes: list[_Change] = []
-        self._states: defaultdict[Key, list[tuple[int, str]]] = defaultdict(list)  # before each change, by subject
+        # By subject, each of its changes: the index in `_changes`, and the state before that change.
+        self._states: defaultdict[Key, list[tuple[int, str]]] = defaultdict(list)
         # The changes that were reversed, by their index in `_changes` and their subject: the state that was restored.
         self._restored: dict[tuple[int, Key], str] = {}
 
@@ -92,8 +94,8 @@ class AppliedReversals:
             changed = [resource for resource in step.resources if resource.changes]
             if step.verdict is not Verdict.CHANGE or not changed:
                 continue
-            lacked = {_subject_of(host, step, each): bool(each.edit) and each.before is None for each in changed}
-            self._changes.append(_Change(host, _inputs_of(step), lacked))
+            adds_part = {_subject_of(host, step, each): bool(each.edit) and each.before is None for each in changed}
+            self._changes.append(_Change(host, _inputs_of(step), adds_part))
             for resource in changed:
                 self._add_transition(_subject_of(host, step, resource), *_transition_of(resource))
 
@@ -108,17 +110,19 @@ class AppliedReversals:
     def edit(self, hosts: Collection[str]) -> Edit:
         """Return the edit that records the reversed steps of `hosts`.
 
-        A host's first change of a subject is recorded with the state to which that returns. A plan cannot see the
-        states between the changes.
+        The digest of a host's first change of a subject includes the state to which the subject returned. The next plan
+        should find that state on the host. It cannot see the states between the changes, so later digests have none.
         """
-        digests: defaultdict[str, list[str]] = defaultdict(list)
-        subjects: defaultdict[str, set[Key]] = defaultdict(set)
-        for number, (host, inputs, lacked) in enumerate(self._changes):
-            if all((number, subject) in self._restored for subject in lacked):
-                states = [dumps(None) if lacked[each] else self._restored[number, each] for each in lacked]
-                is_first = not subjects[host].issuperset(lacked)
+        digests: defaultdict[str, list[str]] = defaultdict(list)  # by host
+        seen_subjects: defaultdict[str, set[Key]] = defaultdict(set)  # by host
+        for number, (host, inputs, adds_part) in enumerate(self._changes):
+            subjects = adds_part.keys()
+            if all((number, subject) in self._restored for subject in subjects):
+                # A plan sees a missing line or block as the state None, and not as the digest of its file.
+                states = [dumps(None) if adds_part[each] else self._restored[number, each] for each in subjects]
+                is_first = not seen_subjects[host].issuperset(subjects)
                 digests[host].append(_digest(self._codec, inputs, states if is_first else ()))
-                subjects[host].update(lacked)
+                seen_subjects[host].update(subjects)
 
         def with_reversals(record: HostRecord) -> HostRecord:
             return record._replace(reversals=tuple(digests[record.host]))
@@ -162,5 +166,5 @@ class PlannedReversals:
         return not any(each.moving or _subject_of(host, step, each) in self._changed for each in step.managed)
 
     def broken_hosts(self) -> set[str]:
-        """Return the hosts that repeat only some of those steps, or in another order. Their changes may remain."""
+        """Return the hosts that repeat only some recorded steps, or in another order, so that a change may remain."""
         return {host for host, digests in self._matched.items() if digests != list(self._recorded(host))}

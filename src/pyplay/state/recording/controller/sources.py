@@ -43,7 +43,8 @@ def sources_of(project: Project) -> tuple[str, ...]:
 
 
 def _name_of(source: str, root: Path) -> str:
-    if not source.startswith("/"):
+    """Return the name under which `source` is recorded. A path in or near the project is relative to `root`."""
+    if not source.startswith("/"):  # as with `-i web1,web2`
         return "(a list of hosts)"
     if source.startswith(("/dev/fd/", "/proc/")):
         return "(a pipe)"
@@ -65,10 +66,12 @@ def record_sources(ledger: Ledger, sources: Sequence[str]) -> None:
 def lost_sources(
     project: Project, ledger: Ledger, stack: str, basis: Basis | None = None, *, generated: bool = False
 ) -> list[Diagnostic]:
-    """Return an error for each inventory source that cannot be read, although the last apply with it has read it.
+    """Return an error for each inventory source that cannot be read now, although an earlier apply read it.
 
-    A playbook may generate a missing source itself. With `generated`, only such sources are checked, and without it
-    only the rest. `basis` is that of the plan, which may have been made in another checkout. Raises LedgerError.
+    A playbook may write a missing source itself, and then load it with `meta: refresh_inventory`. By default, the
+    sources that it may write get no error. With `generated`, only they get one, so that the apply can wait for them.
+
+    `basis` is that of the plan, which may have been made in another checkout. Raises LedgerError.
     """
     parsed = project.inventory.parsed
     if all(parsed.values()):
@@ -105,23 +108,25 @@ def _may_be_generated(source: str, project: Project) -> bool:
         if refreshes_inventory(task) and (is_named or is_local):
             return True
         is_named |= Path(source).name in str(task.args)
+        # The play's `hosts` may be a list. Stripping turns "['localhost']" into "localhost".
         targets = str(task.delegate_to or project.loader.plays[task.play_id].hosts).strip("[('\",)]")
         is_local &= targets in LOCALHOST_NAMES or not traits_of(task.resolved_action).may_manage
     return False
 
 
 def _sources_of_last_applies(ledger: Ledger, stack: str, owner: str, named: AbstractSet[str]) -> set[str]:
-    """Return the sources that the project `owner` has read since `stack` was last applied with only `named` ones.
+    """Return the sources that the latest applies of `stack`, or of any playbook of the project `owner`, have read.
 
-    That apply counts, too. A later one may have been for another playbook or environment, and so says nothing about
-    whether a source is still needed.
+    The search goes back to the newest apply of `stack` that read no source besides the `named` ones, which this run
+    names. The very last apply is not enough. For example, it may have used `-i staging`, and then it cannot tell
+    whether this run needs the unreadable source in `-i production`.
     """
     by_digest = {digest: set(names) for digest, names in SOURCES.read_all(ledger).items()}
     sources: set[str] = set()
     for run in reversed(read_runs(ledger)):
-        if run.reverts or not (run.stack == stack or run.project == owner):
+        if run.reverts or not (run.stack == stack or run.project == owner):  # `reverts`: a prune, destroy or undo
             continue
-        if run.sources is None:  # the run has not said which of the recorded lists was its own
+        if run.sources is None:  # an old record does not name its list of sources, so count all recorded lists
             return sources.union(*by_digest.values())
         read = by_digest.get(run.sources, set())
         sources |= read

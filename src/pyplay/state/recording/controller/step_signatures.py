@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.state.plan.model.steps import Plan, Step
 
-_IDENTITY: tuple[str, ...] = ("id", "host_key")
+_IDENTITY: tuple[str, ...] = ("id", "host_key")  # the names of the values in `StepDigests.machine`
 
 
 class StepSignatures:
@@ -71,11 +71,12 @@ class StepSignatures:
         return {host for host in machines if is_other_machine(recorded[host], machines[host])}
 
     def edit_at_begin(self, plan: Plan) -> Edit:
-        """Return the edit that forgets the steps that `plan` lacks, and the hosts that are other machines now.
+        """Return the edit that forgets the steps that `plan` lacks, and those whose machine was replaced since.
 
         For example, a command is edited, and its apply fails later on. The edited command may have run. If the edit is
         then reverted, the old command must count as new again.
         """
+        # `void` has the names whose ledger entries may describe another machine than the one that has the name now.
         replaced_machines = plan.ledger.void if plan.ledger else ()
 
         def with_remaining_steps(record: HostRecord) -> HostRecord:

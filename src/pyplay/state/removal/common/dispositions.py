@@ -60,9 +60,14 @@ def own_disposition(
     # Only an undo may use `roll_back`, the options that install an earlier version.
     if undone is None:
         rule = replace(rule, roll_back={})
-    kept = (entry.kept,) if entry.kept else ()
+    undo_data_digests = (entry.kept,) if entry.kept else ()
     removal = Removal(
-        entry=entry, claims=ordered, disposition=Disposition.FORGET, rule=rule, kept=kept, with_data=with_data
+        entry=entry,
+        claims=ordered,
+        disposition=Disposition.FORGET,
+        rule=rule,
+        kept=undo_data_digests,
+        with_data=with_data,
     )
     if not entry.is_readable:
         return replace(
@@ -97,7 +102,7 @@ def _options_to_remove(removal: Removal) -> tuple[str, ...] | None:
     is_edited_file = removal.key.kind == "path" and traits_of(removal.claim.action).edits_file
     if is_edited_file or is_ssh_server(removal.key) or not can_be_forced(removal):
         return None
-    if not removal.rule.data:
+    if not removal.rule.data:  # `data` says that the resource may hold data, as a database does
         return (FORCE,)
     if removal.entry.ownership is Ownership.OWNED:
         return (WITH_DATA,)
@@ -140,20 +145,28 @@ def unless_superseded(removal: Removal, states: Mapping[ResourceId, Attributes |
     directory is replaced, and for a removal that runs as a user whom a task deletes. `states` has the attributes with
     which the tasks leave their resources, or None for those that they delete.
     """
-    if not removal.changes or removal.returns:
+    if not removal.changes or removal.returns:  # `returns`: an undo restores a resource that was removed
         return removal
     for user in users_of(removal.claim.route):
         if user in states and states[user] is None:
             return left_in_place(replace(removal, former=None), "a task removes the user who would have to revert it")
+    if file_type := _replaced_container(removal, states):
+        reason = f"another task replaces its {file_type}"
+        return replace(removal, disposition=Disposition.FORGET, reason=reason, former=None, gone=True)
+    return removal
+
+
+def _replaced_container(removal: Removal, states: Mapping[ResourceId, Attributes | None]) -> str:
+    """Return "file" or "directory" if a task gives another type to a path that contains the resource, or else ""."""
     file = removal.key.id.file
-    paths = needs_of(removal.key.id, ()) if file.startswith("/") else ()
+    paths = needs_of(removal.key.id, ()) if file.startswith("/") else ()  # its file, and all directories above
     for path in (each for each in paths if each.kind == "path"):
         expected = "file" if path.identity == file else "directory"
-        is_container = path.identity != file or kind_of(removal.key.kind).is_part  # an ACL may be on a directory
+        # The resource's own path must be a file only for a line or a block. An ACL may as well be on a directory.
+        is_container = path.identity != file or kind_of(removal.key.kind).is_part
         if is_container and (states.get(path) or {}).get("type", expected) != expected:
-            reason = f"another task replaces its {expected}"
-            return replace(removal, disposition=Disposition.FORGET, reason=reason, former=None, gone=True)
-    return removal
+            return expected
+    return ""
 
 
 def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
@@ -162,9 +175,11 @@ def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
     rule = removal.rule
     claim = removal.claim
     owned = entry.ownership is Ownership.OWNED
+    # `rule.restore` is True if pyplay restores the resource with its own code. Otherwise it lists the attributes that
+    # the module can restore, which works only while the resource exists.
     can_restore = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     is_restorable = can_restore and entry.original is not None
-    reasons = {
+    reasons = {  # each reason with its condition; the first that applies is returned
         "its task has `destroy: false`": removal.has_destroy_false,
         f"it is removed only together with its {rule.only_with}": rule.only_with and not owned,
         "pyplay did not create or change it": entry.ownership is Ownership.OBSERVED,
@@ -207,7 +222,8 @@ def keeps_its_dependencies(removal: Removal) -> bool:
 
     A file can do without its owner's account, but a server refuses to drop the owner of a database.
     """
-    return removal.has_destroy_false or (removal.remains and removal.key.kind not in KINDS)
+    is_built_in_kind = removal.key.kind in KINDS  # a file is, and a database is not
+    return removal.has_destroy_false or (removal.remains and not is_built_in_kind)
 
 
 def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> None:

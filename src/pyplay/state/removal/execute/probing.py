@@ -60,7 +60,10 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
 
 
 def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `removals`. One that restores a file gets `found`: its content and readers before the first change."""
+    """Yield `removals`. One that restores a file gets `found`: its content and readers before the first change.
+
+    That change may have been to a line in the file, so the undo data of all removals in the file is searched.
+    """
     restored = {each.key for each in removals if each.key.kind == "path" and each.disposition is Disposition.RESTORE}
     states: defaultdict[Key, list[str]] = defaultdict(list)
     for removal in removals:
@@ -68,8 +71,8 @@ def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
             saved = (json.loads(ledger.content(digest) or "{}") for digest in removal.kept)
             states[file] += (each[FOUND] for each in saved if FOUND in each)
     for removal in removals:
-        earliest = min(states.get(removal.key) or [""])  # these sort by time
-        # Each state is a line of tab-separated `FOUND_FIELDS`. The file keeps its `found` if none was saved.
+        # Each state is a line of tab-separated `FOUND_FIELDS`. The first field is the time, so `min` is the earliest.
+        earliest = min(states.get(removal.key) or [""])
         fields = earliest.split("\t")
         is_known = len(fields) == len(FOUND_FIELDS)
         yield replace(removal, found=dict(zip(FOUND_FIELDS, fields, strict=True))) if is_known else removal
@@ -84,12 +87,14 @@ def _without_wider_modes(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
     observed = cache(partial(ObservedFiles, ledger))
     for removal in removals:
         former, applied = removal.former or {}, removal.entry.attributes or {}
-        has_modes = all(re.fullmatch(r"[0-7]{1,5}", str(each.get("mode"))) for each in (former, applied))
-        if removal.key.kind != "path" or not (removal.changes and has_modes):
+        has_octal_modes = all(re.fullmatch(r"[0-7]{1,5}", str(each.get("mode"))) for each in (former, applied))
+        if removal.key.kind != "path" or not (removal.changes and has_octal_modes):
             continue
+        # Keep only the permission bits that both modes have.
         mode = f"{int(str(former['mode']), 8) & int(str(applied['mode']), 8):04o}"
         if mode != former["mode"] and removal.key.identity in observed(removal.key.scope).created:
-            # An undo may also restore a mode that a task of an earlier run has set.
+            # In an undo, the former mode may come from a task of an earlier run, and is then restored. It comes from
+            # the command only if it is the mode that the path had before any task changed it.
             original = ledger.find([removal.key]).get(removal.key, removal.entry).original or {}
             if original.get("mode") == former["mode"]:
                 yield removal.key, replace(removal, former={**former, "mode": mode})
@@ -123,7 +128,7 @@ def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, R
     restored = {removal.key for removal in removals if removal.changes and removal.former}
     for removal in removals:
         former_target = None
-        if removal.changes and outcomes[removal.key].dangles:
+        if removal.changes and outcomes[removal.key].dangles:  # the host says that the former target is missing
             former_target = replace(removal.entry, attributes=removal.former).link_target
         if former_target and Key(removal.key.scope, *former_target) not in restored:
             name = "" if "target" in removal.entry.secret or removal.is_secret else f" {former_target.identity}"
@@ -170,7 +175,7 @@ def _with_running_units(removal: Removal, outcomes: Mapping[Key, RemovalAnswer],
 
 
 def _as_stop(service: Removal) -> Removal:
-    """Return the removal of a service whose unit goes. One that would be left is stopped, so an undo has its state."""
+    """Return the removal of a service that loses its unit. It is stopped, not left, so that an undo has its state."""
     if not service.remains:
         return service
     rule, reason = replace(service.rule, remove={"state": "stopped"}), "it is removed along with its unit file"
@@ -205,7 +210,8 @@ def _staying_dependents(
     }
     leaving: set[Key] = set()
     for removal in removals:
-        # It stays if it is needed by a managed resource that must be preserved, as a package is by its service.
+        # The resource of a removal stays after all if a resource in `preserved` needs it. For example, a package stays
+        # for a service that a task still manages.
         is_needed = any(dependent.id in removal.preserved for dependent in dependents_by_key.get(removal.key, ()))
         if removal.stops_managing and not is_needed:
             leaving.add(removal.key)
