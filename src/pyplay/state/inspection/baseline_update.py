@@ -117,7 +117,7 @@ class BaselineUpdate:
         scans = {machine: answer for machine, answer in answers.items() if isinstance(answer, Scan)}
         for machine, scan in scans.items():
             self.earlier[machine].append(scan)
-        # Without that record, `drift` only lists more after an interrupt.
+        # A failure is harmless here. At worst, `drift` lists the run's own changes if the run is interrupted.
         with suppress(PyplayError), RunTimes(self._settings) as history:
             for group in in_groups(scans):
                 group_scans = {name: scans[name] for name in group}
@@ -142,6 +142,7 @@ class BaselineUpdate:
                 own = {path for path in differing if last_run.has_changed(path, contents.time_of(path))}
                 new_baseline = baseline.with_some_of(now, own)
                 differing -= own
+            # What still differs was there before this run, so it must never count as this run's work.
             run = OpenRun(scan.began, scan.skew, now.roots, now.closed, sorted(differing))
             transaction.put.extend(storing(view, machine, header._replace(open_run=run), new_baseline))
         return transaction
@@ -149,7 +150,8 @@ class BaselineUpdate:
     def last_scanners(self, routes: Routes, passing: Collection[str]) -> dict[str, Scanner]:
         """Return the scans to make after a run has used `routes`.
 
-        The machines in `passing`, which the run has only passed through, get no baseline unless they have one.
+        A machine in `passing` is scanned only if it already has a baseline. An example is the controller, if the run
+        has used it only to call an API.
         """
         machines = {*routes, *self.earlier} if self._settings.watched_directories else ()
         scanners: dict[str, Scanner] = {}
@@ -232,7 +234,8 @@ class BaselineUpdate:
                 baseline = baseline.with_all_of(now.manifest)
             else:
                 baseline = self._after_run(view, machine, baseline, now)
-                if old is not None and machine not in self.earlier:  # no first scan has taken over the open run
+                # This run made no first scan here, so an open run in the header is another run's, and must stay.
+                if old is not None and machine not in self.earlier:
                     header = header._replace(open_run=old.open_run)
             transaction.put.extend(storing(view, machine, header, baseline))
         return transaction
@@ -242,9 +245,9 @@ class BaselineUpdate:
         known = MACHINE.read(view, machine)
         scans = [each for each in self.earlier.get(machine, ()) if is_proven(known, each.identity)]
         earlier = [each.contents(view.codec).manifest for each in scans]
-        generated = ObservedFiles(view, machine).created
+        generated = ObservedFiles(view, machine).created  # the observed files that a task has created
 
-        def settled_fields(path: str) -> set[str]:
+        def accepted_fields(path: str) -> set[str]:
             """Return the fields of `path` whose new values are accepted even if they differed before the run.
 
             Those are the fields that a task manages, and the content if the run has written all of it.
@@ -253,16 +256,18 @@ class BaselineUpdate:
                 return set()
             key = Key(machine, "path", path)
             fields = managed_fields(self._ledger.find([key]).get(key))
-            found = {manifest.files[path].content for manifest in earlier if path in manifest.files}
-            # `rewritten` has the file's digest before the run, and whether nothing ("replaced") or only a part of that
-            # content is left. The second counts only for an observed file that a task has created.
+            old_digests = {manifest.files[path].content for manifest in earlier if path in manifest.files}
+            # The host says how the file changed from the content with `digest`. It was "replaced" if none of the old
+            # text is left, and "overwritten" if it was written in place and lost some lines.
             digest, how = now.rewritten.get(path, ("", ""))
-            is_rewritten = digest in found and (how == "replaced" or (how == "overwritten" and path in generated))
+            is_rewritten = digest in old_digests and (how == "replaced" or (how == "overwritten" and path in generated))
             state = now.manifest.files.get(path)
-            is_unpacked = path in self.unpacked.get(machine, ()) and state is not None and state.content not in found
+            is_unpacked = (
+                path in self.unpacked.get(machine, ()) and state is not None and state.content not in old_digests
+            )
             return fields | {"content"} if is_rewritten or is_unpacked else fields
 
-        baseline = baseline.after_run(earlier, now.manifest, settled_fields)
+        baseline = baseline.after_run(earlier, now.manifest, accepted_fields)
         # A login user can write a crontab, but cannot scan it. Mark it as unknown (`closed`) until root scans again.
         written = (path for user in self.crontabs.get(machine, ()) for path in crontab_paths(user))
         unseen = [path for path in written if baseline.covers(path) and not (now.manifest.covers(path) or now.is_root)]

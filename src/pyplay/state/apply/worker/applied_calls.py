@@ -42,8 +42,8 @@ class AppliedCalls:
         step: The item's step in the plan, once `expect` has been called.
         settled: Whether the state before a change must match the plan. It need not if an earlier task may have
             affected it; then only the known values of the outcome must match.
-        may_be_changed_by_playbook: Whether that state need not match because of an earlier task that the plan took to
-            write nothing, but that may have. An example is a command with `changed_when: false`.
+        may_be_changed_by_playbook: Whether an earlier task may have changed the item's resources, although the plan
+            counts it as no change. An example is a command with `changed_when: false`. `settled` is then false.
         is_in_ledger: Whether the ledger already has `step`. None until a call has gone as planned.
     """
 
@@ -101,15 +101,8 @@ class AppliedCalls:
         # concurrently.
         if self._halt is not None:
             raise self._halt
-        # A template file may turn out to use a variable that the plan could not know. The task then runs unchecked.
-        key = _call_key(call.name, call.args)
-        has_other_arguments = key in self._planned_calls and self._planned_calls[key].args != call.args
-        self._check_text(call)
-        # An exempt task drops its planned calls, so that none of its calls is compared.
-        if self._checks.exemption.granted or (has_other_arguments and self._checks.may_differ()):
-            self._planned_calls.clear()
-        approved = self._planned_calls.pop(key, None)
-        # An async job reports a contradiction in a later status call.
+        approved = self._take_planned_call(call)
+        # An async job reports a contradiction in a later status call, which has no planned call of its own.
         self._last_planned_call = approved or self._last_planned_call
         if approved and self.step:
             await self._intents.announce_planned(call, self.step, approved, self._planned_calls.values())
@@ -133,6 +126,17 @@ class AppliedCalls:
             self._halt = contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
+
+    def _take_planned_call(self, call: RemoteCall) -> Call | None:
+        """Return the planned call to compare `call` with, or None. Raises the HaltError of `_check_text`."""
+        key = _call_key(call.name, call.args)
+        has_other_arguments = key in self._planned_calls and self._planned_calls[key].args != call.args
+        self._check_text(call)
+        # No call of an exempt task is compared. A task can become exempt this late: its template file may turn out to
+        # use a variable that the plan could not know.
+        if self._checks.exemption.granted or (has_other_arguments and self._checks.may_differ()):
+            self._planned_calls.clear()
+        return self._planned_calls.pop(key, None)
 
     def _terms_for(self, call: RemoteCall, approved: Call | None, *, brief: bool) -> Terms:
         """Return the instructions with which the host compares `call` with the `approved` one."""
@@ -236,7 +240,7 @@ class AppliedCalls:
         is_edited = not has_same_state(planned, finding.resources)
         if step and is_edited and self._can_show_diff(step, planned, finding):
             lines += edited_lines(step, finding.result.get("diff"), self._item.base.environment.secrets)
-        # An edit on the host explains the difference by itself. Otherwise a changed read may be the cause.
+        # An edit on the host explains the difference. Otherwise, name the task's inputs that changed since the plan.
         if not (self.settled and is_edited):
             lines += self._checks.causes()
         if step:

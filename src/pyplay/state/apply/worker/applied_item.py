@@ -117,7 +117,8 @@ class AppliedItem:
 
     def _steps(self) -> tuple[Step, ...]:
         """Return the steps that tell the controller what the item has done. An `inert` step changed nothing."""
-        # The ledger has already recorded this step, so a minimal step is enough. Drift needs a command's `creates`.
+        # If the ledger already has this step, a minimal one is enough. A command is always reported in full, because
+        # drift checks need its `creates` path.
         is_recorded = self._calls.is_in_ledger and not traits_of(self._item.task.resolved_action).runs_command
         if is_recorded and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
             machine = self._recorder.claimant.machine
@@ -254,23 +255,26 @@ class AppliedItem:
             return await proceed(call)
         if step.replacement or step.lifecycle:
             step = await self._remove_replaced(step)
-        # The plan keeps an `answer` for a read and for a failure. First case: a read, or a task that counts as no
-        # change. It is repeated with unchecked calls, and `_compare_result` compares what it finds now.
+        # The plan keeps an `answer` for a read, for a task that counts as no change, and for a failure. The first two
+        # are repeated with `plain` calls, which are not checked. `_compare_result` then compares the new result.
         if step.answer is not None and (step.verdict is Verdict.READ or traits.is_harmless(call.task, call.args)):
             self._compared_step = step
             self._compared_call = call
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
         self._item.unexpected_facts.update(step.unexpected_facts)  # these must not replace the user's variables
-        if step.answer is not None:  # second case: the task failed in the plan
+        if step.answer is not None:  # the task failed in the plan
             return await self._repeat_failure(call, to_stored(step.answer))
+        return await self._run_as_planned(proceed, call, step)
+
+    async def _run_as_planned(self, proceed: RunAction, call: ActionCall, step: Step) -> Result:
+        """Run an action that may change the host. Raises HaltError if it would not do what `step` says."""
         changes_nothing = step.verdict is Verdict.NONE
         starts_job = step.ending.detached  # with `poll: 0`; the plan cannot supply the job's id
         if self._apply_options.no_refresh and changes_nothing and step.settled and not starts_job:
             # The plan is certain that there is nothing to do, and `--no-refresh` says not to look again.
             return self._answer_from_plan(step)
-        # `synchronize` is compared through a dry run of rsync, and an action without planned calls in check mode.
         if is_transfer(step.action) and (step.transfer or not step.settled) and not call.check_mode:
-            await self._check_transfer(call, step)
+            await self._check_transfer(call, step)  # `synchronize` is compared through a dry run of rsync
         elif changes_nothing and self._calls.settled and not step.calls:
             return await self._verify_unchanged(call, step)
         if self._apply_options.strict and not step.settled and not call.check_mode:
@@ -281,7 +285,7 @@ class AppliedItem:
         answer = await proceed(call)
         has_planned_status = bool(answer.get("changed")) != changes_nothing  # it changed if and only if planned
         if self._calls.may_be_changed_by_playbook and step.settled and not has_planned_status:
-            # The plan took this result to be known. So it is wrong about the task's handlers and variables, too.
+            # The plan has predicted handlers and variables from the wrong `changed`, so they are wrong, too.
             self._exemption.granted = True
         return answer
 
@@ -343,6 +347,7 @@ class AppliedItem:
         if any(resource.cause == HELD for resource in step.resources):  # a rollback will not make the call
             return
         answer, now = await dry_run(step.action, self._extra_call(call))
+        # `is_source_final` means that no earlier task may write the source.
         if answer.get("failed") and step.transfer and step.transfer.is_source_final:
             raise ActionFailed(**{"msg": "", **answer})  # the real call might delete what nobody has seen
         if lines := transfer_differences(step, now, is_exact=self._apply_options.strict):

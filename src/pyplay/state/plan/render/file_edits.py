@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
 
 
-_EDITS = ("part", "ini_option", "sysctl")  # the kinds of resource whose diff says all that their names do
-_HUNK = re.compile(r"@@ -(\d+)(?:,(\d+))? \+\d+(?:,\d+)? @@")
+_EDITS = ("part", "ini_option", "sysctl")  # the kinds of resource that need no title, because the diff shows them
+_HUNK = re.compile(r"@@ -(\d+)(?:,(\d+))? \+\d+(?:,\d+)? @@")  # the groups are the first old line and the line count
 _MAX_TASKS = 3
 
 
@@ -71,7 +71,7 @@ def _edited_path(step: StepDocument) -> str:
     # An edit that cannot be undone, or that reverts drift, keeps a paragraph of its own.
     if len(edits) != 1 or edits[0].get("irreversible") or edits[0]["cause"] in ("drift", "both"):
         return ""
-    path, has_selector, _ = edits[0]["id"].partition("#")
+    path, has_selector, _ = edits[0]["id"].partition("#")  # after the `#` comes the way in which the part is found
     others = (resource for resource in resources if resource is not edits[0])
     if not has_selector or any(resource["change"] != "create" or resource["id"] != path for resource in others):
         return ""
@@ -132,7 +132,8 @@ class _EditedFile:
         # A later edit lands above an earlier one if both insert at the top of the file, or after the same line.
         goes_first = arguments.get("insertbefore") == "BOF" or arguments.get("insertafter", "EOF") != "EOF"
         for number, lines in patch.added.items():
-            self._add(self._added[number], lines, goes_first=goes_first and number + 1 in patch.old)
+            is_before_end_of_file = number + 1 in patch.old
+            self._add(self._added[number], lines, goes_first=goes_first and is_before_end_of_file)
         return True
 
     @staticmethod
@@ -140,9 +141,10 @@ class _EditedFile:
         """Add `lines` to the `blocks` that earlier edits insert at the same place."""
         if lines in blocks:
             return
+        # If two edits add options to the same new ini section, each diff has the `[section]` line. Show it only once.
         *start, last = lines
         for block in blocks:
-            if start and start[-1].startswith("[") and block[: len(start)] == start:  # both open one ini section
+            if start and start[-1].startswith("[") and block[: len(start)] == start:
                 block.append(last)
                 return
         blocks.insert(0 if goes_first else len(blocks), lines)

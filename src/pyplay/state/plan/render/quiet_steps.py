@@ -48,6 +48,7 @@ def counted_at_causes(
 
 def is_expected_handler(step: StepDocument) -> bool:
     """Whether `step` is a restart or other action that is undecided, but that an expected change notifies."""
+    # An action has no state to compare, so the step has no removals, preview or diff.
     is_action = not (step["harmless"] or step.get("removes") or "preview" in step or step["diff"])
     return step["handler"] and step["verdict"] == "undecided" and step.get("expected") == "runs" and is_action
 
@@ -103,9 +104,12 @@ def _shown_totals_of(step: StepDocument) -> Counter[str]:
         return Counter(actions=totals.total())
     if step.get("quiet"):
         return Counter(rechecked=totals.total())
+    # The step is listed with its preview, which may show a change where the step's own resource has none.
     if totals and step["verdict"] in ("none", "change") and not step["replacement"]:
         totals = _unsettled_totals({**step, "resources": previewed_resources(step)}, as_signs=True)
-        if totals.total() > totals["may_change"]:  # of five packages, only the new one is listed
+        # If some resources change, the text omits the others. Of five packages, for example, it lists only the new one.
+        lists_a_change = totals.total() > totals["may_change"]
+        if lists_a_change:
             totals["rechecked"] = totals.pop("may_change", 0)
     totals["undecided"] += totals.pop("may_change", 0)  # both are listed with `?`
     return totals
@@ -114,6 +118,7 @@ def _shown_totals_of(step: StepDocument) -> Counter[str]:
 def _unsettled_totals(step: StepDocument, *, as_signs: bool = False) -> Counter[str]:
     """Return what `step` adds to the totals of the document, if it is not settled.
 
+    A resource that needs no change now counts as "may_change", and so does a step without resources.
     The document counts its creations and updates as "unsettled". With `as_signs`, they count as "create" and "update",
     like the signs `+` and `~` in the text.
     """

@@ -60,7 +60,8 @@ class Uncertainties:
 
     def add_rest(self, host: str | None, uncertainty: Uncertainty) -> None:
         """Mark the rest of the play as uncertain for `host`, or for all hosts, after a task that may end it."""
-        # The earliest reason stays. The rest is expected to run only while no such task is expected to end the play.
+        # The reason of the first such task stays. `uncertainty.expected` says whether this task runs and ends the play.
+        # Unless that is False, it is unknown whether the rest of the play runs.
         first = self._rest.get(host, replace(uncertainty, expected=True))
         is_expected_to_continue = uncertainty.expected is False
         self._rest[host] = first if is_expected_to_continue else replace(first, expected=None)

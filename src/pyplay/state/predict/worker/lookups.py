@@ -85,7 +85,8 @@ def planned_in_scheduler(environment: TemplateEnvironment, forecasts: ForecastLo
 def planned_result(call: Call, compute: Callable[[], Any], forecasts: ForecastLog, *, has_preview: bool = True) -> Any:
     """Return the result of `call`. Raises UnknownUseError if only the apply can know it.
 
-    A caller that has no preview gets the present value, unless the plan lists a change that affects it.
+    A preview is a second evaluation of a task, with present values in place of unknown ones. The scheduler makes none,
+    so without `has_preview` this returns the present value, unless the plan lists a change that affects it.
     """
     if call.kind == "lookup":
         _require_known_terms(call)
@@ -105,7 +106,7 @@ def _result_after(files: ControllerFiles, call: Call, compute: Callable[[], Any]
         return read_plainly(call, compute)
     # `CURRENT` is NESTED while another lookup or plugin is being computed. That one's result is provisional, too.
     is_for_plugin = CURRENT.get() is NESTED
-    # A preview makes no call that may have side effects, so it needs the outcome of the item's own evaluation.
+    # A preview must not repeat a call that may have side effects. It reuses the outcome of the task's first evaluation.
     earlier = _outcomes_in_task(call)
     if not (earlier and is_preview()):
         try:
@@ -116,7 +117,8 @@ def _result_after(files: ControllerFiles, call: Call, compute: Callable[[], Any]
     # `Flaw.NONE`: an earlier task may write the file, but the plan lists no change that affects it.
     if not has_preview and outcome.error is None and outcome.writer.flaw is Flaw.NONE:
         return outcome.value
-    # The present outcome is also used inside a plugin, for a connection variable, and in a preview that accepts it.
+    # The present outcome is also used inside a plugin, and for a connection variable. `assume` is true in a preview
+    # that accepts a value with this flaw.
     if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.flaw)):
         return outcome.result()
     reason = f"the result of the {call.kind} '{short_name(call.name)}', which '{outcome.writer.task}' may change"
@@ -131,8 +133,8 @@ def _writes_files(call: Call) -> bool:
 def _read_fresh(call: Call, compute: Callable[[], Any]) -> Any:
     """Like `read_plainly`, but never return a recorded result, except in a preview.
 
-    A handler that runs at several flushes may have recorded one before an earlier task's write. The call is then
-    computed again, and the apply is told to do the same.
+    For example, a handler runs twice, and a task between the two runs writes the file that it reads. The result that
+    was recorded in the first run is out of date. The call is then computed again, and the apply is told to do the same.
     """
     fresh: list[Any] = []
 
@@ -148,8 +150,11 @@ def _read_fresh(call: Call, compute: Callable[[], Any]) -> Any:
 
 
 def _require_known_terms(call: Call) -> None:
+    """Raise UnknownUseError if the lookup `call` needs an argument that is unknown."""
     terms, _options = call.arguments
-    if call.effects.passes_unknowns and is_list(terms):  # only a term that may be a list hides the number of items
+    if call.effects.passes_unknowns and is_list(terms):
+        # A lookup such as `items` only passes its terms on, but it must know how many items they make. An unknown term
+        # with `members` is a task's result, and so is one item. Any other may be a list of any length.
         unknown = next((term for term in terms if isinstance(term, Unknown) and term.members is None), None)
     else:
         unknown = unknown_in(call.arguments)
@@ -178,7 +183,7 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
         with (
             inputs.watching_paths(paths.add),
             noting_reads,
-            # A direct function is recorded as a whole, so NESTED keeps the reads inside it from being recorded.
+            # If a function `is_direct`, the snapshot gets its result. NESTED keeps its inner reads out of the snapshot.
             during(NESTED if call.effects.is_direct else CURRENT.get()),
         ):
             value = compute()
@@ -215,7 +220,7 @@ def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_f
     writer = files.writer_of(paths)
     read_again(call)
     if missing := [path for path in paths if not inputs.exists(path)]:
-        inputs.constant((LOOKUP_WRITES,), lambda: True)
+        inputs.constant((LOOKUP_WRITES,), lambda: True)  # note in the snapshot that the apply writes on the controller
         files.add_write(name, missing)
         if is_for_plugin:  # the apply would use the plugin's saved result, and never get here
             Unknown(f"a file that {name} creates").refuse()
@@ -225,8 +230,8 @@ def _postpone_write(call: Call, paths: set[str], files: ControllerFiles, *, is_f
 def _may_connect_with(call: Call, outcome: _Provisional, files: ControllerFiles) -> bool:
     """Whether the call is for a variable such as `ansible_host`, and the plan continues with its present value.
 
-    Without that value, no task of the host could be planned. So it counts as unknown only if a real change on the
-    controller precedes it, and the function has declared what it reads.
+    Without that value, no task of the host could be planned. So the value counts as unknown only if an earlier task
+    changes something on the controller, and the function has declared what it reads.
     """
     may_be_affected = files.has_changes and call.effects is not UNDECLARED
     return IS_FOR_OPTION.get() and outcome.error is None and not may_be_affected

@@ -20,10 +20,12 @@ if TYPE_CHECKING:
 
     from pyplay.state.predict.worker.forecast_log import ForecastLog
 
+# A command that removes a line, alone or as the text of an XML element. The group is `vlan 20` for `no vlan 20`.
 _REMOVAL = re.compile(r"(?:^|>) ?(?:no|default|undo|delete|DELETE) ([^<]*[^< ])")
 # A command, an XML element or an option of a resource module that says whether a port is up.
 _SWITCH = re.compile(r"(?:no |undo )?shut(?:down)?|(?:(?:set|delete) .* )?disable|.*<disable\b.*|enabled|admin_state")
-_PORT = re.compile(r"\b([A-Za-z]{2})[A-Za-z-]*(\d[\d/.:]*)")  # `Gi0/1` is short for `GigabitEthernet0/1`
+# A port's name. The groups are its first two letters and its number, so `Gi0/1` equals `GigabitEthernet0/1`.
+_PORT = re.compile(r"\b([A-Za-z]{2})[A-Za-z-]*(\d[\d/.:]*)")
 
 
 class RemovedLines:
@@ -31,13 +33,13 @@ class RemovedLines:
 
     def __init__(self, forecasts: ForecastLog, device: str) -> None:
         self._forecasts = forecasts
-        # The names of three forecasts. Their marks are the lines that are removed, all lines, and the switched ports.
-        self._removed = f"removals of {device}"
-        self._set = f"lines of {device}"
-        self._switched = f"ports of {device}"
+        # The names of three forecasts. Each is used only for its `marks`, which map a text to the task that noted it.
+        self._removed = f"removals of {device}"  # the lines that tasks remove
+        self._set = f"lines of {device}"  # all lines that they send
+        self._switched = f"ports of {device}"  # the ports that they shut or enable
 
     def add(self, task: str, commands: object) -> None:
-        """Note what `task` removes with `commands`, which may also be its arguments."""
+        """Note what `task` removes with `commands`, or with its arguments in their place."""
         lines = _lines(commands)
         removed = [removal for line in sorted(lines) for removal in _REMOVAL.findall(line)]
         for name, marks in ((self._removed, removed), (self._set, lines), (self._switched, _switched_ports(lines))):

@@ -57,15 +57,16 @@ class ExpectedWork(NamedTuple):
 def simulate(probed: Iterable[Resource], changes: ExpectedChanges, author: Author) -> ExpectedWork:
     """Return what becomes of the resources that `author` has `probed`, after the earlier `changes`."""
     states = [(each, _state_of(each, changes, author)) for each in probed if each.change is not Change.READ]
-    # The state, by now, of each resource that the task names and that its probe would create.
+    # For each resource that the task names and that its probe would create, the state after the earlier tasks.
     created = [state for each, state in states if each.change is Change.CREATE and not each.implied]
+    # If earlier tasks create all of these, the task no longer creates what comes along with them.
     already_exists = bool(created) and not any(state is None or state is _Unknown.STATE for state in created)
     resources: list[Resource] = []
     for resource, state in states:
         comes_with_creation = resource.implied and resource.change is Change.CREATE and resource.id.kind != "path"
         if already_exists and comes_with_creation:
             resources.append(replace(resource, change=Change.NONE))  # only a new user gets a group, for example
-        elif state is _Unknown.STATE or state is resource.before:
+        elif state is _Unknown.STATE or state is resource.before:  # nothing better than the probe's finding is known
             resources.append(resource)
         else:
             resources.append(_starting_from(state, resource))
@@ -89,15 +90,15 @@ def _state_after(earlier: Resource, resource: Resource, state: _State) -> _State
         return _overlaid(state, earlier)
     if is_part(earlier):
         return _state_after_edit(earlier, resource, state)
-    if earlier.id.kind == "path" and earlier.after is None:  # its file, or a directory above it
+    if earlier.id.kind == "path" and earlier.after is None:  # removes its file, or a directory above it
         return None
     if earlier.id.kind == "path" and not earlier.rewrites:  # as for a new mode, also of a whole tree
         if resource.id.kind != "path":
             return state
         overwritten = set(earlier.after or ()) - {"type"}
         return _without(state, *overwritten)
-    # The earlier change writes content. That is unknown, unless it unpacks an archive whose `members` (short digests of
-    # its paths) show whether this resource is among them.
+    # The earlier change writes content, which leaves this resource in an unknown state. But an archive writes only its
+    # `members`, which has the first 12 digits of the digest of each path.
     if not earlier.members:
         return _Unknown.STATE
     if text_digest(resource.id.file)[:12] not in earlier.members:
@@ -146,7 +147,8 @@ def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
     unknown = list(resource.unknown)
     if resource.change is Change.CREATE and resource.id.kind != "path":
         unknown = []  # the host chooses some attributes of a new resource, such as a user's id, but only once
-    # The `derived` attributes follow from the state that the probe found, so they may not hold for `state`.
+    # The `derived` attributes depend on the state that the probe found, and not only on the task's arguments. So they
+    # may not hold for `state`.
     for name in sorted(declared.keys() & resource.derived):
         old = state.get(name)
         new = declared[name]
@@ -154,7 +156,7 @@ def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
             del declared[name]
         elif is_list(old) and is_list(new):  # groups that are appended
             declared[name] = [*old, *(each for each in new if each not in old)]
-        elif name not in DIGESTS and old not in (new, found.get(name)):
+        elif name not in DIGESTS and old not in (new, found.get(name)):  # the probe started from another value
             del declared[name]
             unknown.append(name)
     differs = any(state.get(name) != value for name, value in declared.items())
@@ -180,4 +182,4 @@ def _may_do_more(resource: Resource) -> bool:
         return False
     if kind.is_part:  # its text is unknown if its file does not exist yet
         return not resource.after
-    return not resource.exact
+    return not resource.exact  # `exact` means that the attributes show all that the call does

@@ -30,7 +30,7 @@ class Goal(NamedTuple):
     Attributes:
         records: The changes, oldest first.
         undo_data: The undo data of each of them.
-        was_wiped: Whether the runs first removed a directory above it, or its lines. Its earlier state is unknown.
+        was_wiped: Whether its state before the runs is unknown. See `_wiped`.
     """
 
     records: Sequence[ChangeRecord]
@@ -97,6 +97,7 @@ class Goal(NamedTuple):
         """Whether the runs have removed a directory that existed before them, and that was not empty."""
         if self.state is None:
             return False
+        # The undo data of a removed directory has the key "directory" only if the directory was empty.
         pairs = zip(self.records, self.undo_data, strict=True)
         return any(_removes_directory(record) and "directory" not in data for record, data in pairs)
 
@@ -124,6 +125,7 @@ class NetChanges:
 
     def __init__(self, ledger: Ledger, hosts_by_run: Mapping[str, Collection[str]]) -> None:
         records = [each for run in sorted(hosts_by_run) for each in _records_of(ledger, run, hosts_by_run[run])]
+        # A record with an `observation` is about an observed file, which no task manages.
         changes = [each for each in records if each.change is not Change.NONE and not each.observation]
         scopes = {each.entry.key.scope for each in changes}
         self.entries = entries = {key: entry for scope in scopes for key, entry in ledger.entries(scope).items()}
@@ -196,34 +198,43 @@ def _is_by_other_run(entry: LedgerEntry, earlier: ChangeRecord, runs: Collection
     return entry.run > earlier.entry.run and entry.run not in runs
 
 
-def _without_net_change(changes: Iterable[ChangeRecord]) -> set[Key]:
-    """Return the resources that end up as they were before `changes`.
-
-    The contents of a temporary directory are deleted with it. One host's edits of a file may also cancel each other.
-    """
+def _without_net_change(changes: Sequence[ChangeRecord]) -> set[Key]:
+    """Return the resources that end up as they were before `changes`."""
     by_key: defaultdict[Key, list[ChangeRecord]] = defaultdict(list)
-    by_file: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)
-    gone: set[Key] = set()
+    temporary: set[Key] = set()  # the paths that were created and then removed, with all that was in them
     for change in changes:
         key = change.entry.key
         by_key[key].append(change)
         if key.kind == "path" and change.change is Change.REMOVE and by_key[key][0].before is None:
-            inside = (each for each in by_key if each.scope == key.scope)
-            gone.update(each for each in inside if f"{each.id.file}/".startswith(f"{key.identity}/"))
+            same_scope = (each for each in by_key if each.scope == key.scope)
+            temporary.update(each for each in same_scope if f"{each.id.file}/".startswith(f"{key.identity}/"))
         else:
-            gone.discard(key)
+            temporary.discard(key)
+    keys = {key for key, own in by_key.items() if len(own) > 1 and _is_same(own[0].before, own[-1].entry.attributes)}
+    return keys | _cancelled_edits(changes) | temporary
+
+
+def _cancelled_edits(changes: Iterable[ChangeRecord]) -> set[Key]:
+    """Return the parts whose edits cancel each other, as when one task adds a line and another removes it."""
+    by_file: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)  # by scope, file and the task's host
+    for change in changes:
+        key = change.entry.key
         if key.kind == "part":
             by_file[key.scope, key.id.file, change.entry.claims[0].host].append(change)
-    keys = {key for key, own in by_key.items() if len(own) > 1 and _is_same(own[0].before, own[-1].entry.attributes)}
+    keys: set[Key] = set()
     for edits in by_file.values():
         before = Counter(dumps(each.before) for each in edits)
         if len(edits) > 1 and before == Counter(dumps(each.entry.attributes) for each in edits):
             keys.update(each.entry.key for each in edits)
-    return keys | gone
+    return keys
 
 
 def _wiped(changes: Iterable[ChangeRecord]) -> set[Key]:
-    """Return the resources whose first change follows the removal of a directory above them, or of all their lines."""
+    """Return the resources whose first record does not show their state before `changes`.
+
+    Either a directory above the resource was removed earlier, or it is a file that is removed after a prune has
+    removed lines from it.
+    """
     emptied: defaultdict[str, set[str]] = defaultdict(set)  # by scope
     edited: set[tuple[str, str]] = set()  # the files from which a prune has removed lines, each with its scope
     is_wiped: dict[Key, bool] = {}

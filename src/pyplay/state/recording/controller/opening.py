@@ -121,8 +121,8 @@ def project_of(project: Project) -> str:
 
     It is recorded even in a local ledger, because that ledger may be shared with other projects later.
     """
-    restored = project.restored and project.restored[0]
-    return restored or project_name(root_of(project.settings, project.request))
+    name_in_revision = project.restored and project.restored[0]  # `restored` is set only in a rollback
+    return name_in_revision or project_name(root_of(project.settings, project.request))
 
 
 def check_stack(project: Project, ledger: Ledger, stack: str, owner: str) -> None:
@@ -141,7 +141,8 @@ def check_stack(project: Project, ledger: Ledger, stack: str, owner: str) -> Non
 def locks_of(project: Project, ledger: Ledger, operation: str) -> Locks:
     """Return the lock manager for `operation`. It waits for a busy lock for up to `--lock-timeout` seconds.
 
-    If `operation` names a stack, `Holder.stack` must know the words before that name.
+    `Holder.stack` parses the stack out of an `operation` such as "apply site.yml". A new command that names a stack
+    must be added to its list.
     """
 
     def show_waiting(text: str) -> None:

@@ -146,7 +146,8 @@ class Refresh:
     """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
 
     `refreshes` is false under `--no-refresh`, where the apply does not check the resources that it reports unchanged.
-    `intact` is the result of `first_reading`, and `baselines` has those of `first_scans`.
+    `intact` says what had not drifted when the apply began (see `first_reading`). `baselines` collects the scans of the
+    watched directories, beginning with those before the run's changes (see `first_scans`).
     """
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
@@ -158,8 +159,8 @@ class Refresh:
         self.baselines = BaselineUpdate(project.settings, ledger)
 
         # Filled by `add`, while the tasks run.
-        # By resource and `Claim.claimant`: the tasks that have changed or verified it, each with the
-        # `Resource.listing` that it has reported.
+        # For each resource, the claimants (tasks) that have changed or verified it. The value for a claimant is the
+        # `Resource.listing` that it has reported for a tree, or "".
         self._ran: defaultdict[Key, dict[tuple[str, ...], str]] = defaultdict(dict)
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
         # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
@@ -199,7 +200,8 @@ class Refresh:
             machine = step.scope or result.host
             if traits_of(step.action).runs_command:
                 self._contacts[machine, result.host] = contact
-                self._has_acted |= bool(self.intact)  # even if the task has `changed_when: false`
+                # The command may have changed an `intact` resource, even if the task has `changed_when: false`.
+                self._has_acted |= bool(self.intact)
             if step.route and not result.unreachable:
                 self._contacts.setdefault((machine, result.host), contact)
                 self._routes[machine][result.host, dumps(step.route)] = step.route
@@ -506,9 +508,8 @@ class Refresh:
     ) -> LedgerEntry:
         """Return `entry` with its new reading, which says what a later drift check must expect.
 
-        A reading has the attributes that were found, and for a tree its manifest. It `is_unmet` if the task would
-        change the resource again at once, and `is_altered` if a later task has changed a file of the tree. A new
-        manifest is added to `transaction`, and the names of what has changed after its task to `altered`.
+        A reading has the attributes that were found, and for a tree its manifest. A new manifest is added to
+        `transaction`, and the names of what has changed after its task to `altered`.
         """
         key = entry.key
         ran = self._claims_that_ran(entry)
@@ -528,11 +529,12 @@ class Refresh:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own, intact)
         if has_failed and ran:
             state = state_after_failure(entry, state, self._before_failure.get(key, {}))
-        # If the task's call would change the resource even now, or that is unknown, the call is no test for drift.
+        # `is_unmet`: the task would change the resource even now, or that is unknown. A drift check must then not
+        # conclude anything from a change that the task's call predicts.
         is_unmet = key in answer.unmet or has_read_failed
         if not ran or has_failed:
             is_unmet = old.is_unmet
-        elif not self._has_acted and len(ran) < _count_of_tasks(entry):  # the others' calls have not been repeated
+        elif not self._has_acted and len(ran) < _count_of_tasks(entry):  # only some of its tasks were checked
             is_unmet |= old.is_unmet
         reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet)
         if claims and state != expected and drifted_attributes(entry, state):
@@ -540,15 +542,11 @@ class Refresh:
         if tree := answer.trees.get(key):
             earlier = manifest_of(entry, view.content)
             tasks = self._tasks[key]
-            is_altered, paths = altered_files(earlier, tree, tasks, own, intact)
+            is_altered, paths = altered_files(earlier, tree, tasks, own, intact)  # `paths` are those to report
             if has_failed and not all(own.has_reported(path, tree.states.get(path)) for path in paths):
                 # A failed run has changed files that no task accounts for, so they must not become the expected state.
                 return replace(entry, reading="")  # drift then compares the files with what the task declares
-            is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
-            if paths and is_secret:
-                altered.add(_name_of(entry))
-            else:
-                altered.update(paths)
+            altered.update(_names_of_files(entry, paths))
             if not tasks.listings:  # no task has rewritten the files, so an earlier alteration is still there
                 is_altered |= old.is_altered
             manifest = new_manifest(earlier or {}, tree, tasks, own, intact)
@@ -579,6 +577,12 @@ def _count_of_tasks(entry: LedgerEntry) -> int:
 
 def _task_of(claim: Claim) -> tuple[str, ...]:
     return claim.claimant[:-1]  # without the loop item
+
+
+def _names_of_files(tree: LedgerEntry, paths: Collection[str]) -> Collection[str]:
+    """Return how to report the files `paths` of `tree`. If their names may be secret, only the tree is named."""
+    is_secret = tree.is_hidden or any(claim.secret for claim in tree.claims)
+    return [_name_of(tree)] if paths and is_secret else paths
 
 
 def _name_of(entry: LedgerEntry) -> str:

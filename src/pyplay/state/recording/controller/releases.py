@@ -7,7 +7,8 @@ A rollback is never a release. Once it has reverted some runs on a host, it and 
 next rollback ignores them all, and goes further back. If it could not revert everything, they cancel each other only
 once another apply follows, so that repeating the rollback tries the same release again.
 
-A canary is an apply of the same revision to only some hosts. A run's `selection` has options such as `--tags`.
+A canary is an apply of the same revision to only some hosts. A run's `selection` has options such as `--tags`. The
+names of runs sort by time, so `a.name < b.name` means that `a` was earlier.
 """
 
 from __future__ import annotations
@@ -123,7 +124,7 @@ class Subject:
             if _covers(run.selection, self.selection) or run.name in runs_with_tasks[host]:
                 return True
             own = _digests_by_task(each for each in self.changes_of(run).actions if each.claims[0].host == host)
-            # It has also run those tasks if it ran one of the same actions, with other arguments.
+            # `run` also counts if it has run the task of one of the reverted `actions`, with other arguments.
             return any(actions.get(task, digests) != digests for task, digests in own.items())
 
         targets: dict[str, RunRecord] = {}
@@ -182,15 +183,29 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
     if newest is None:
         return None
     earlier = attempts[: attempts.index(newest)]
+    taken = _runs_of_release(newest, earlier)
+    # Add the later applies on the same hosts, and the runs that are cancelled already.
+    reached = set[str]().union(*taken.values())
+    for each in attempts:
+        is_later = each.run.name > newest.run.name and each.run.operation == "apply"
+        if is_later or not each.hosts:
+            taken[each.run.name] = each.hosts & reached
+    return Subject(ledger, runs, taken, earlier, release=newest.run)
+
+
+def _runs_of_release(newest: _Attempt, earlier: Sequence[_Attempt]) -> dict[str, set[str]]:
+    """Return the names of `newest` and of its `earlier` failed attempts and canaries, each with its hosts.
+
+    An earlier run is omitted on a host where a successful apply has run all of its tasks since.
+    """
     # A first installation has no canaries: the earlier applies were for other hosts.
     is_update = any(not _managed_hosts(newest.hosts).isdisjoint(each.completed) for each in earlier)
     hosts = _managed_hosts(newest.hosts)
     taken = {newest.run.name: newest.hosts}
-    # Add the release's failed attempts and canaries, on the hosts where no successful apply has followed them.
-    staying: defaultdict[str, list[Mapping[str, Any]]] = defaultdict(list)  # by host, the selections of good applies
+    # By host, the selections of the successful applies that are not part of the release.
+    staying: defaultdict[str, list[Mapping[str, Any]]] = defaultdict(list)
     for each in reversed(earlier):
         run = each.run
-        # The hosts on which no later successful apply has run all the tasks of this one.
         own = {host for host in each.hosts if not any(_covers(later, run.selection) for later in staying[host])}
         is_related = _covers(run.selection, newest.run.selection) or _covers(newest.run.selection, run.selection)
         is_failed_attempt = each.has_failed and is_related and not hosts.isdisjoint(own)
@@ -200,13 +215,7 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
         else:
             for host in each.completed:
                 staying[host].append(run.selection)
-    # Add the later applies on the same hosts, and the runs that are cancelled already.
-    reached = set[str]().union(*taken.values())
-    for each in attempts:
-        is_later = each.run.name > newest.run.name and each.run.operation == "apply"
-        if is_later or not each.hosts:
-            taken[each.run.name] = each.hosts & reached
-    return Subject(ledger, runs, taken, earlier, release=newest.run)
+    return taken
 
 
 def runs_after(ledger: Ledger, runs: Sequence[RunRecord], named: RunRecord) -> Subject:
@@ -235,7 +244,7 @@ def _cancelled_hosts(runs: Sequence[RunRecord]) -> defaultdict[str, set[str]]:
             reverted = [name for name in names if run.rolls_back_to < name < run.name]
             returned = set(run.seen).difference(run.incomplete) if run.rolls_back_to in names else set[str]()
         if reverted is not None and names.issuperset(reverted):
-            returned -= cancelled[run.name]
+            returned -= cancelled[run.name]  # on these hosts, a later rollback has cancelled this one
             for name in (*reverted, run.name):
                 cancelled[name] |= returned
             if not run.incomplete and run.succeeded:
@@ -267,7 +276,8 @@ def _is_release(ledger: Ledger, attempt: _Attempt, *, is_last: bool) -> bool:
 def _is_canary(attempt: _Attempt, release: _Attempt) -> bool:
     """Whether `attempt` tried `release` on only some of its hosts.
 
-    A release may have no new revision, as when its tasks deploy the head of a branch. Then neither may its canary.
+    A release may repeat the previous revision, as when its tasks deploy the head of a branch. An apply that first
+    brought that revision to a host is then an earlier release, and not a canary.
     """
     if (attempt.run.revision, attempt.run.selection) != (release.run.revision, release.run.selection):
         return False
@@ -277,6 +287,7 @@ def _is_canary(attempt: _Attempt, release: _Attempt) -> bool:
 
 
 def _hosts_of(run: RunRecord) -> set[str]:
+    """Return the hosts on which `run` has run a task, and those of its plan that it has not completed."""
     return {*run.seen, *run.incomplete}
 
 

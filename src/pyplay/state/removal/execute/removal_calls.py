@@ -108,7 +108,7 @@ class RemovalCall:
         self._diff = diff
         self._stops = stops
         self._graph: RemovalOrder | None = None  # None until a removal fails; it then says which others have to wait
-        self._leaving = {removal.key.id for removal in removals}  # a module's call may affect no other resource
+        self._leaving = {removal.key.id for removal in removals}  # the only resources that a module's call may affect
         self._recreated = {  # the resources that do not exist now, and that an undo creates again
             removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
         }
@@ -225,8 +225,7 @@ class RemovalCall:
         """
         first = removals[0]
         route = safe_route(self._ledger, first)
-        # `trust` has found no user as whom the undo data is safe to use.
-        if route is None:
+        if route is None:  # there is no user as whom the undo data is safe to use
             reason = "cannot be undone: part of the undo data comes from a task run as another user, and is not trusted"
             return [RemovalAnswer(Status.LEFT, reason)]
         if self._check and first.returns and not self._recreated.isdisjoint(users_of(route)):
@@ -244,7 +243,7 @@ class RemovalCall:
         if halts:
             return [RemovalAnswer(Status.FAILED, "the resource was not removed", complaints=complaints, halts=True)]
 
-        # Only the undo module has `items`. For a run, it first reports what an undo will need.
+        # `items` is empty unless the call is for the undo module. If a run is recorded, undo data is saved first.
         if items and self._run:
             answers = await self._save_and_remove(connect(route), route, removals, items)
         elif items:
@@ -358,15 +357,10 @@ class RemovalCall:
             if outcome.status is not Status.DONE:
                 return outcome
         outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
-        # `IDS` holds the ids that a cloud has given to the resources of the recorded call.
-        if outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None:
-            # A cloud resource also seems to be gone if the call has looked in the wrong account or region.
-            looked_in = await place_of(remote, removal.claim.module, arguments)
-            undo_data_of_all_runs = json.loads(self._ledger.content(removal.entry.kept) or "{}")
-            made_in = undo_data_of_all_runs.get(PLACE)
-            # `looked_in` is None if the module cannot report its account, and "" if the cloud has not answered.
-            if looked_in is not None and (not looked_in or looked_in != made_in):
-                return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)
+        # `IDS` holds the ids that a cloud has given to the call's resources
+        seems_gone = outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None
+        if seems_gone and (refusal := await self._refusal_for_other_account(remote, removal, arguments)):
+            return refusal
         if self._check and removal.key.kind == "htpasswd_user" and outcome.status is Status.DONE:
             # Let the host simulate the removal, so that it knows whether the file will be empty. A file that pyplay
             # created is removed only then.
@@ -376,6 +370,18 @@ class RemovalCall:
         if removal.key.kind == "user" and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:
             return await self._with_remaining_home(remote, removal, call.resources, outcome)
         return await self._restore_apt_mark(remote, removal, outcome)
+
+    async def _refusal_for_other_account(
+        self, remote: Remote, removal: Removal, arguments: Mapping[str, Any]
+    ) -> RemovalAnswer | None:
+        """Return a failure if a cloud resource may only seem gone, because the call used another account or region."""
+        looked_in = await place_of(remote, removal.claim.module, arguments)
+        undo_data_of_all_runs = json.loads(self._ledger.content(removal.entry.kept) or "{}")
+        made_in = undo_data_of_all_runs.get(PLACE)
+        # `looked_in` is None if the module cannot report its account, and "" if the cloud has not answered.
+        if looked_in is not None and (not looked_in or looked_in != made_in):
+            return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)
+        return None
 
     async def _revert_service(
         self, remote: Remote, removal: Removal, call: UndoByModule, links: str | None
@@ -390,7 +396,8 @@ class RemovalCall:
             [answer] = await self._remove_by_undo_module(remote, [item])
             return answer
 
-        if removal.matched_by and self._check:  # the host refuses to remove a service of the system
+        # With `matched_by`, the service existed before the first apply. The host refuses if it belongs to the system.
+        if removal.matched_by and self._check:
             item = {"kind": "system_service", "id": removal.key.identity}
             [refusal] = await self._remove_by_undo_module(remote, [item])
             if not refusal.is_complete:
@@ -410,10 +417,12 @@ class RemovalCall:
         if not outcome.is_complete:
             return outcome
         is_changed = outcome.status is Status.DONE or has_restored_unit
-        was_enabled = (removal.entry.attributes or {}).get("enabled") and not (removal.former or {}).get("enabled")
+        is_being_disabled = (removal.entry.attributes or {}).get("enabled") and not (removal.former or {}).get(
+            "enabled"
+        )
         linking = outcome
-        # After a change, restore all saved links. Otherwise only delete those whose unit file is gone.
-        if links or was_enabled:
+        # After a change, restore "all" saved links. Otherwise only delete the new links that lead nowhere.
+        if links or is_being_disabled:
             linking = await set_links("all" if links and is_changed else "dangling")
         if not linking.is_complete:
             return linking
@@ -469,7 +478,8 @@ class RemovalCall:
     async def _recreate(self, remote: Remote, removal: Removal, call: UndoByModule) -> RemovalAnswer:
         """Make the `call` that creates a removed resource again, and any further calls that its kind needs."""
         if removal.key.id in self._reinstalled and self._reinstalled[removal.key.id] == removal.former:
-            # It was installed as a dependency. Installing it by name marks it as installed explicitly.
+            # Restoring another package has already installed this one, as its dependency. If a task had named this
+            # package, install it by name too, which marks it as installed explicitly.
             if removal.is_implied or self._check:
                 return RemovalAnswer(Status.DONE)
             return await call.repeat(remote)
@@ -481,10 +491,10 @@ class RemovalCall:
         if not outcome.is_complete:
             return outcome
         id_ranges = None if self._check else undo_data_of(self._ledger, removal).get("subordinate_ids")
-        # Only a user has these ranges of subordinate IDs. It needs a second call, and the ranges restored.
-        if id_ranges is not None:
+        is_user = id_ranges is not None  # only a removed user has this undo data; it is "" if there were no ranges
+        if is_user:
             completed = await call.repeat(remote)  # useradd ignores the expiry date of a system account
-            if id_ranges and completed.is_complete:
+            if id_ranges and completed.is_complete:  # the undo module restores the user's subuid and subgid ranges
                 [completed] = await self._remove_by_undo_module(remote, [self._item(removal)])
             return completed if completed.reason else outcome
         self._reinstalled |= {each.id: each.after for each in call.resources if each.id.kind == "package"}

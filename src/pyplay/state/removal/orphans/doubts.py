@@ -52,9 +52,10 @@ CONSTANTS = frozenset({
 class Doubts:
     """Tracks the variables that depend on host state or incomplete input. `UncertainTasks` adds to them, task by task.
 
-    `limit` is the doubt that `--limit` causes. Each attribute holds a doubt, or "" for none. Users see only one, so
-    `doubts.groups or new` keeps the first that was found. `counts_state` is false in an experiment: both of its
-    plans read the same hosts, so the state of those causes no doubt.
+    `limit` is the doubt that `--limit` causes. `counts_state` says whether reading a host's state causes a doubt. It is
+    false in an experiment, which compares two plans that have read the same hosts.
+
+    Each attribute holds a doubt, or "" for none. Users see only one doubt, so the first that is found stays.
 
     Attributes:
         all_variables: Why any variable may lack its usual value.
@@ -77,7 +78,7 @@ class Doubts:
         self.all_variables = missing_inputs.inventory
         self.groups = missing_inputs.inventory
         self.regrouping = ""
-        self.play_hosts = next(iter(trace.failures.values()), "")
+        self.play_hosts = next(iter(trace.failures.values()), "")  # the doubt that the first failure causes
         self.variables: dict[str, str] = {}
         self.patterns: dict[int, str] = {}
         self.add_results(project.loader.tasks.values())
@@ -100,7 +101,7 @@ class Doubts:
             self.about_sources(reads)
             or first_cause(self.variables.get(read.name, "") for read in variables)
             or self._about_hosts({read.name for read in variables}, play)
-            or first_cause(read.name for read in reads if read.kind == read_log.STATE)  # such a name is a phrase
+            or first_cause(read.name for read in reads if read.kind == read_log.STATE)  # its name is the doubt's text
             or first_cause(self._about_variable(read, has_facts=has_facts) for read in variables)
         )
         if specific or not variables:
