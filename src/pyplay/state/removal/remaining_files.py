@@ -66,11 +66,18 @@ def remaining_files(
 
 
 def _created_files(ledger: Ledger, stack: str, hosts: Collection[str]) -> Mapping[str, Mapping[str, ObservedFile]]:
-    """Return the files of commands by machine and path. One that is known only from `creates` has no address."""
+    """Return the files that commands have created, by machine and path.
+
+    The ledger knows such a file from its task's `creates` option, or as an *observed file*. Only the second kind has
+    the address of its task.
+    """
     by_machine: defaultdict[str, dict[str, ObservedFile]] = defaultdict(dict)
     for each in (path for record in read_records(ledger, stack) for path in record.command_paths):
         if each.host in hosts and each.option == "creates" and each.path:
-            file = ObservedFile(each.path, True, stack, each.host, "", each.task, "", is_hidden=False)  # noqa: FBT003
+            file = ObservedFile(
+                each.path, exists=True, stack=stack, host=each.host, address="", task=each.task, binding="",
+                is_hidden=False,
+            )  # fmt: skip
             by_machine[each.machine][file.path] = file
     for machine, files in observed_by_machine(ledger, stack, hosts).items():
         created = ObservedFiles(ledger, machine).created
@@ -89,12 +96,13 @@ def removed_from(project: Project, plan: Plan) -> Callable[[ObservedFile], bool]
         return {*(task.label for task in tasks), *(project.secrets.mask(step.name) for step in plan.hosts[host].steps)}
 
     def is_removed(file: ObservedFile) -> bool:
-        if not file.address:
+        if not file.address:  # the file is known only from `creates`, so look for its task by name
             return file.task not in task_names(file.host)
         if not any(Address(file.address).is_inside(play) for play in plan.hosts[file.host].plays):
             return True
         include = loaded().include_of(file.address)
-        # The tasks of a skipped include are not loaded, but nobody has removed them.
+        # The tasks of a skipped include are not loaded, but nobody has removed them. `include.content` is the address
+        # of the included file or role, with which the addresses of its tasks begin.
         is_skipped = include and not any(task.address.startswith(include.content) for task in loaded().tasks)
         return not is_skipped and stable_address(file.address) not in loaded().addresses
 
@@ -102,7 +110,7 @@ def removed_from(project: Project, plan: Plan) -> Callable[[ObservedFile], bool]
 
 
 def notes_on(files: Sequence[tuple[str, ObservedFile]]) -> Iterator[str]:
-    """Yield one line for each task of `files`, and for all machines on which it has left the same ones."""
+    """Yield a line for each task that has left `files`. Machines on which it left the same paths share a line."""
     paths: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
     for machine, file in files:
         paths[file.task, machine].append("(a secret name)" if file.is_hidden else file.path)

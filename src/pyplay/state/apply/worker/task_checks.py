@@ -119,7 +119,9 @@ class TaskChecks:
         """Whether messages about the task must not show values, which may come from a task with `no_log`."""
         reads = self.tracker.reads() if self.tracker else ()
         task = self.run.task
-        return task.may_hide or task.diff not in (None, True) or any(read.is_hidden for read in reads)
+        may_include_no_log = task.may_hide  # a looping block that includes tasks, which may have `no_log`
+        may_turn_diff_off = task.diff not in (None, True)
+        return may_include_no_log or may_turn_diff_off or any(read.is_hidden for read in reads)
 
     def may_differ(self) -> bool:
         """Whether the task may differ from the plan. If the playbook itself is the cause, this grants the exemption."""
@@ -137,9 +139,11 @@ class TaskChecks:
     def objections(self, *, is_compared: bool = True, is_verified: bool = True) -> list[str]:
         """Return why the task must not continue, whatever it would do, or [].
 
-        It may have read a variable that a stopped host lacks, or a *disputed* file. Under `strict`, a lookup's new
-        result is an objection too, unless the comparison would show its consequences. That needs a task whose step is
-        not undecided (`is_compared`), and whose outcome is checked against that step (`is_verified`).
+        The task may have read a variable that a stopped host lacks, or a *disputed* file.
+
+        Under `strict`, it is also an objection if a lookup has another result than in the plan. The exception is a task
+        whose comparison with its planned step would reveal any effect of the new result. For that, the step must not
+        be undecided (`is_compared`), and the task's outcome must be checked against the step (`is_verified`).
         """
         lines = self.lost_reads.objections(is_compared=is_compared) + self.exemption.disputes()
         is_fully_checked = is_compared and is_verified
@@ -148,7 +152,7 @@ class TaskChecks:
         return lines
 
     def causes(self, *, volatile: bool = False) -> list[str]:
-        """Return lines that name the changed reads on which the task depends."""
+        """Return lines that name the task's changed reads. Values such as the time count only if `volatile` is set."""
         reads = self.tracker.reads(volatile=volatile) if self.tracker else ()
         source = source_of(self.run.task)
         lines = explanation(reads, self.run.host, source, volatile=volatile, hidden=self.hides_values())

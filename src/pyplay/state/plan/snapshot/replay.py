@@ -90,13 +90,15 @@ class Replay(SnapshotView):
         self._checkouts = checkouts
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns = int(snapshot.began.timestamp() * 1e9)
-        # Only a revision has these: by each of its directories, the time after which a change is too new.
+        # Empty unless the snapshot is a revision. For each of the revision's directories, this has a time: a file on
+        # disk that has changed after that time may differ from the revision's.
         self._revision_times = {os.path.join(path, ""): ns for path, ns in records_of(snapshot.records, SUPPLIED)}
         self._commits = list(records_of(snapshot.records, COMMIT))
         self._started_ns = time.time_ns()
         self.own_writes = OwnWrites(task_log, snapshot) if task_log else None
         self.changed: dict[str, Author] = {}
-        # The sources that the plan has not read, and that a revision does not keep. A read moves them to `_read`.
+        # The project's files that the plan has not read, and of which a revision stores only a digest.
+        # When the apply reads one, it moves from `_unread` to `_read` (see `read_sources`).
         unkept = (path for path, source in snapshot.sources.items() if source.digest and not source.is_small)
         self._unread = {path for path in unkept if f"{CONTENT} {path}" not in snapshot.records}
         self.may_lack_files = bool(self._revision_times or self._unread)
@@ -124,13 +126,14 @@ class Replay(SnapshotView):
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         """Return the plan's record of this `kind` of read for `path`, or None to read from disk."""
-        if function is _dispute:  # no real read: `disputed_lines` asks this way, to reach the controller from a worker
+        # `disputed_lines` disguises its question as a read, because a cluster's worker sends reads to the controller.
+        if function is _dispute:
             return self._dispute_of(path)
         if path and f"{kind} {path}" not in self.records:
             path = os.path.normpath(path)
         try:
             record = self._record(kind, path)
-            if isinstance(record, SourceFile):
+            if isinstance(record, SourceFile):  # the snapshot has only the file's digest
                 record = self.records[f"{kind} {path}"] = self._fetched(path, record.digest)
         except AuthorError, OSError:
             if kind == CONTENT:
@@ -200,17 +203,21 @@ class Replay(SnapshotView):
             return self._unrecorded(kind, path)
         if path not in self._fingerprints or _fingerprint(path) == self._fingerprints[path]:
             return record
-        # List what the plan saw, with only the apply's own additions and deletions.
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
-            names = _names(path)
-            candidates = (names - set(record)) | (self._names[path] - names)
-            own = {name for name in candidates if self._is_added_or_deleted_by_apply(os.path.join(path, name))}
-            return sorted((set(record) - own) | (own & names))
+            return self._listing_with_own_changes(path, set(record))
         if self._is_changed_by_apply(path):
             return None
         if isinstance(record, LargeFile) and self._differs_from_plan(path):
             raise _stale_error(path)
         return record
+
+    def _listing_with_own_changes(self, path: str, planned: set[str]) -> list[str]:
+        """Return the `planned` names in the directory `path`, with only the apply's own additions and deletions."""
+        names = _names(path)
+        added = names - planned
+        deleted = self._names[path] - names
+        own = {name for name in added | deleted if self._is_added_or_deleted_by_apply(os.path.join(path, name))}
+        return sorted((planned - own) | (own & names))
 
     def _unrecorded(self, kind: str, path: str) -> Failure | None:
         """Handle a read that the plan did not make. Return a Failure, or None to read from disk.
@@ -221,7 +228,9 @@ class Replay(SnapshotView):
             return None
         if f"{OUTPUT} {path}" in self.records:  # the revision's own tasks write it
             return None
-        if absent := self._absent_ancestor(path):  # a task may have moved a directory there, with old files in it
+        # What the plan found missing stays missing, unless a task has moved a directory there. The files in a moved
+        # directory keep their old change times, so only the directory shows that the apply has put them there.
+        if absent := self._absent_ancestor(path):
             was_moved_here = not self._has_changed(path) and self._is_changed_by_apply(absent)
             return None if was_moved_here else _ABSENT
         if "/ansible_collections/" in path:  # each CI job reinstalls them, so they are always newer than the plan
@@ -283,7 +292,8 @@ class Replay(SnapshotView):
         now = _fingerprint(path)
         if (path, now) in self._authors:
             return self._authors[path, now]
-        # A directory changes with each file in it. A deleted path has no time, and one in a moved directory an old one.
+        # The time of the change shows which tasks were running. It is of no use for a directory, which changes with
+        # each file in it, for a deleted path, or for a file that has kept its old time in a moved directory.
         is_directory = os.path.isdir(path)
         has_time = now.changed_ns >= self._started_ns and not is_directory
         is_new = now != _Fingerprint() and self._was_missing(path, own_writes)
@@ -303,7 +313,7 @@ class Replay(SnapshotView):
             return False
         if parent in self._names:
             return os.path.basename(path) not in self._names[parent]
-        # The plan has not looked there. A new file changes its directory.
+        # The plan has not looked there. Assume that the file is new if its directory has changed, unless git tracks it.
         return self._has_changed(parent) and not own_writes.is_tracked(path)
 
     def _differs_from_plan(self, path: str) -> bool:

@@ -76,9 +76,11 @@ class OwnChanges:
             self._changed[path].update(name for name in _ALL if before.get(name) != after.get(name))
             if resource.removes_directory:
                 self._changed_below[path].update(_ALL)
-            elif path + "/" in resource.writes and not resource.listing:  # `recurse`
+            elif path + "/" in resource.writes and not resource.listing:
+                # A trailing slash in `writes` means all files below the path. A task that writes those without
+                # listing them has used `recurse`.
                 self._changed_below[path].update(_ACCESS.intersection(report.claim.watched))
-        elif kind in ("acl", "patch"):
+        elif kind in ("acl", "patch"):  # these are no paths themselves, but they change the paths in `writes`
             names = {"mode"} if kind == "acl" else {"type", "content"}
             for written in resource.writes:
                 self._changed[written.rstrip("/")].update(names)
@@ -116,7 +118,7 @@ class OwnChanges:
         if self._changed_below:
             for directory in _directories_above(path):
                 names.update(self._changed_below.get(directory, ()))
-        if "type" in names:
+        if "type" in names:  # the path was created, deleted, or replaced by another type, such as a link
             return set(_ALL)
         if "target" in names:  # a manifest has a link's target as its content
             names.add("content")
@@ -160,7 +162,7 @@ class Intact(NamedTuple):
 def managed_in_tree(claim: Claim) -> frozenset[str]:
     """Return the attributes that `claim` manages of the files that its task writes into a tree."""
     ignored = claim.lifecycle.get("ignore_changes")
-    if not claim.watched:
+    if not claim.watched:  # the task manages no attribute of the tree itself
         return frozenset()
     return frozenset(FILE_ATTRIBUTES).difference(ignored if is_list(ignored) else ())
 
@@ -168,30 +170,36 @@ def managed_in_tree(claim: Claim) -> frozenset[str]:
 def new_state(
     entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim], own: OwnChanges, intact: Intact
 ) -> Attributes | None:
-    """Return the state to expect of `entry` from now on. `ran` has the claims whose tasks have run."""
+    """Return the state to expect of `entry` from now on. None means that the resource is absent.
+
+    `found` is its state on the host, and `ran` has the claims whose tasks have run. The result is the state that was
+    expected so far, in which the attributes that this run has verified or changed are taken from `found`.
+    """
     expected = expected_state(entry)
     file = entry.key.id.file
     # The attributes to take from the host.
     names = {name for claim in ran for name in claim.watched} | intact.attributes
-    # Whether to take from the host, too, that the resource exists or does not.
-    is_checked = bool(ran) or intact.is_whole
+    # Whether the host's answer also decides if the resource is expected to exist.
+    accepts_existence = bool(ran) or intact.is_whole
     if entry.key.kind == "path":
         names |= own.changed_attributes(file, (expected or {}).get("content"))
-        if file in own.removed:  # a removal updates the entry's attributes, but not its old reading
+        # A removal updates the entry's attributes, but not its reading. So renew each attribute of the old reading.
+        if file in own.removed:
             names.update(Reading.of(entry).found or ())
-        is_checked |= "type" in names
-    elif kind_of(entry.key.kind).is_part and "content" in own.changed_attributes(file, None):  # the whole file is new
+        accepts_existence |= "type" in names
+    elif kind_of(entry.key.kind).is_part and "content" in own.changed_attributes(file, None):
+        # The run has rewritten the whole file that holds this line or block, so accept whatever became of the part.
         names.update(found or ())
-        is_checked = True
+        accepts_existence = True
     if expected is None or found is None or entry.attributes is None:
-        return found if is_checked else expected
+        return found if accepts_existence else expected
     if "type" in names and found.get("type") != expected.get("type"):
         return found
     state = {**expected, **{name: found[name] for name in names & found.keys()}}
     if ran and entry.key.kind == "user" and "groups" in found and "groups" not in names:
         state["groups"] = _groups(entry, expected, found, names)
     if "content" in names and found.get("type") == "file" and "content" not in found:
-        state["content"] = None  # its user may not read it
+        state["content"] = None  # the host gave no digest, because the user who read the state may not read the file
     return state
 
 
@@ -223,11 +231,15 @@ def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked
 
 
 def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact) -> Manifest:
-    """Return the manifest that follows `old`, now that the host has reported `tree`."""
+    """Return the manifest that follows `old`, now that the host has reported `tree`.
+
+    A file's state is a list in the order of `FILE_ATTRIBUTES`, with None for each attribute that is not managed.
+    """
     listed = {path for paths in tree.listed for path in paths}  # the files that the tasks wrote, as from an archive
     below = set(tree.below)
-    # If all tasks have run and have listed their files, or manage none, nothing of the old manifest is needed.
-    if tasks.are_all and (tasks.listings or not tasks.listed):
+    # Start from scratch if all tasks have run, and either have listed their files or manage no listed files.
+    manages_listed_files = bool(tasks.listed)
+    if tasks.are_all and (tasks.listings or not manages_listed_files):
         old = {}
     manifest: Manifest = {}
     for path in listed.union(below, old):
@@ -235,8 +247,8 @@ def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChang
         names: set[str] = set()  # the attributes to take from the host
         if earlier is not None:
             names = {name for name, value in zip(FILE_ATTRIBUTES, earlier, strict=True) if value is not None}
-            is_checked = path in intact.files or path in own.removed
-            if not is_checked:
+            accepts_all = path in intact.files or path in own.removed
+            if not accepts_all:  # the file may have drifted, so accept only what this run has changed
                 names &= own.changed_attributes(path, earlier[FILE_ATTRIBUTES.index("content")])
         if path in listed:
             names |= tasks.listed

@@ -184,7 +184,7 @@ class RemovalOrder:
                     self._add(other, number, Edge.COVERS)
                 elif not (removal.returns or starts_service(removal)):  # it goes before what it needs
                     self._add(number, other, Edge.NEEDS)
-        # A removal whose call runs as some user comes before the removal of that user.
+        # A removal whose call runs as some user comes before the removal of that user, if its stage is earlier anyway.
         for number, removal in enumerate(self._removals):
             for other, user in self._in_same_scope(removal, users_of(removal.claim.route)):
                 stage = _stage_of(removal)
@@ -214,7 +214,9 @@ class RemovalOrder:
                 self._add(link_targets.get(path), number, Edge.NEEDS)
                 if path not in mounts:
                     continue
-                is_on_mount = path != removal.key.id or removal.disposition is Disposition.RESTORE
+                # The mount point itself counts as being on the mount if it is restored, but not if it is deleted.
+                is_below_mount_point = path != removal.key.id
+                is_on_mount = is_below_mount_point or removal.disposition is Disposition.RESTORE
                 is_newer_than_mount = removal.claim.order > self._removals[mounts[path]].claim.order
                 if is_on_mount and is_newer_than_mount:
                     self._add(number, mounts[path], Edge.COVERS)
@@ -223,7 +225,9 @@ class RemovalOrder:
         """Order databases and the like against services, and services against packages.
 
         The ledger does not say which service a database needs, or which package a service. So a database goes before
-        every service that was applied earlier stops, and every service stops before any package goes.
+        every service that was applied earlier stops, and every service stops before any package goes. An undo that
+        restores them takes the opposite order: packages, services, databases. `claim.order` is lower for the resource
+        that was applied earlier.
         """
         databases = sorted(
             (removal.claim.order, number) for number, removal in enumerate(self._removals) if may_need_server(removal)
@@ -257,7 +261,7 @@ class RemovalOrder:
                 self._add(packages_restored, number, Edge.SERVER)
                 if starts_service(removal):
                     self._add(number, servers_run, Edge.SERVER)
-                elif not removal.returns:
+                elif not removal.returns:  # the service stops
                     # `deleting` is sorted by (order, number). No removal has a number as high as this one, so the
                     # search skips every database that is as old as the service, or older.
                     first_newer_database = bisect(deleting, (removal.claim.order, len(self._removals)))
@@ -306,7 +310,7 @@ def _stage_of(removal: Removal) -> Stage | None:
 
 
 def _has_overwritten(file: Removal, part: Removal) -> bool:
-    """Whether `file` restores the former content of the file of `part`."""
+    """Whether a task has overwritten the whole file that holds `part`, and the removal `file` restores its content."""
     former = file.former or {}
     applied = file.entry.attributes or {}
     return bool(former) and file.key.identity == part.key.id.file and former.get("content") != applied.get("content")

@@ -1,7 +1,7 @@
 """Carry out the removals of an undo in the batches of its run, with their handlers, and optionally with the drain.
 
-A rolling play usually takes a host out of service in its `pre_tasks`, and checks and returns it in its `post_tasks`.
-With `--run-pre-post-tasks`, an undo runs those around each batch.
+A rolling play usually drains a host (takes it out of service) in its `pre_tasks`, and checks and returns it in its
+`post_tasks`. With `--run-pre-post-tasks`, an undo runs those two sections around each batch.
 """
 
 from __future__ import annotations
@@ -77,12 +77,13 @@ class UndoBatches:
             for host in sorted(hosts)
             if self._schedule.rollout_at(play).is_rolling and remover.hosts.covers_host(host)
         ]
+        # These put their hosts into a batch, even if the hosts have no removal.
         self._tasks = [*pending, *(self._maybe_drained if drains else ())]
         self._plays = {play.address: play for play in handlers.runs.plays}
         self._make_batches()
 
     def _make_batches(self) -> None:
-        """Set `batches` and `drained`. That maps each play to the hosts on which its sections run."""
+        """Set `batches`, and `drained`, which maps each play to the hosts that run its `pre_tasks` and `post_tasks`."""
         unreachable = self._remover.hosts.unreachable
         # An unreachable host cannot be drained, so none of its changes is undone, not even those on other machines.
         omitted = unreachable if self._drains else set[str]()
@@ -146,7 +147,7 @@ class UndoBatches:
         """Carry out the batches, within `Remover.as_run`. Raises AuthorError."""
 
         def carry_out_batch(batch: RemovalBatch) -> set[str]:
-            earlier: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
+            earlier: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)  # handlers pending before the undo
             for task in batch.tasks.intersection(self._pending):
                 earlier[task.host] |= self._pending[task]
             if batch.rollout.play in self.drained:
@@ -158,9 +159,10 @@ class UndoBatches:
         self._handlers.report_pending()
 
     def repeat_restarts(self, shown: Sequence[Removal]) -> list[Removal]:
-        """In the undo of a lockout, repeat the tasks that have restarted a service, where the login still fails.
+        """In the undo of a lockout, repeat the run's service restarts on the machines that still refuse the login.
 
-        Return `shown` without those tasks.
+        For example, a task has restarted sshd with a bad configuration. The undo has restored the file, but sshd must
+        restart again to read it. Return `shown` without the repeated tasks.
         """
         guard, runs = self._remover.guard, self._handlers.runs
         if not (guard and guard.undoing and guard.restarts):
@@ -185,6 +187,7 @@ class UndoBatches:
         self._save_unfinished()
         failed |= runs.run_section(play, hosts, is_pre=True)
 
+        # Make the removals and run their handlers, then the `post_tasks`, and only then the `late` removals.
         due = [removal for removal in batch.removals if removal.claim.host not in failed]
         late = _managed_by_post_tasks(due, play)
         late_keys = {removal.key for removal in late}

@@ -1,4 +1,9 @@
-"""Look up what the plan of a rollback's revision does to each resource, and whether that reaches its goal."""
+"""Look up what the plan of a rollback's revision does to each resource, and whether that reaches its goal.
+
+A `Goal` is the state that a resource had before the bad release, such as the old content of `app.conf`. If the earlier
+revision has a task that writes that content, applying the revision is enough. Otherwise the rollback must restore the
+resource from the record, that is, from the ledger's undo data.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +43,7 @@ class Use(NamedTuple):
 
 
 class RevisionPlan:
-    """The steps of `plan`, by resource. A `transient` one is changed and changed back in each run, as by a drain.
+    """The steps of `plan`, by resource. Each run changes a `transient` resource and restores it, as a drain does.
 
     Attributes:
         uses: By resource, the steps that name it, in order. Those of held calls count.
@@ -86,32 +91,32 @@ class RevisionPlan:
         return None
 
     def uses_of(self, goal: Goal) -> Sequence[Use]:
-        """Return the steps that set the resource of `goal`. A file is also set by its lines, and a tree by another."""
+        """Return the steps that set the resource of `goal`, even under another key."""
         key = goal.key
         in_file = self._by_file.get(file_of(key), ())
+        # An archive that existed before the release is set by any tree that is written to the same directory.
         if kind_of(key.kind).saves_nothing and goal.state is not None:
             return [use for use in in_file if kind_of(use.resource.id.kind).is_tree]
+        # A file whose content the release has changed is also set by the tasks that edit its lines.
         if key.kind == "path" and "content" in goal.altered and key not in self._transient:
             return in_file
         return self.uses.get(key, ())
 
     def reaches(self, goal: Goal) -> bool:
-        """Whether the revision's tasks reach `goal`, so that its resource need not be restored from the record.
-
-        They do not if the resource was removed, since only the record has its ID or its position in a file. Nor does a
-        package manager downgrade by itself.
-        """
+        """Whether the revision's tasks reach `goal`, so that its resource need not be restored from the record."""
         uses = self.uses_of(goal)
         if not uses:
             return False
         is_drain = goal.key in self._transient or any(use.step.keywords.handler for use in uses)
-        # The record is no better than the tasks for a resource that a drain or a handler sets, whose recorded state is
-        # from the middle of a run (`is_interim`), or whose attributes do not show the change.
+        # Trust the tasks in three cases in which the record is no better: a drain or a handler sets the resource; the
+        # recorded state is from the middle of a run; or no attribute shows the change, as for a database password.
         if is_drain or goal.is_interim or not goal.is_visible:
             return True
         state: dict[str, Any] | None = None if uses[0].resource.before is None else dict(uses[0].resource.before)
         target = goal.state
         if target is not None:
+            # A task cannot recreate a removed resource exactly: only the record has its ID or its position in a file.
+            # And a package manager does not downgrade by itself.
             is_recreated = state is None or state.get("type") != target.get("type")
             if is_recreated or goal.key.kind == "package":
                 return False
@@ -123,14 +128,21 @@ class RevisionPlan:
         return self.is_met(goal, state)
 
     def is_met(self, goal: Goal, actual: Attributes | None) -> bool:
-        """Whether `actual` is the state of `goal`. A service that the revision starts may have been down before."""
+        """Whether `actual` is the state of `goal`.
+
+        A running service that the revision manages is accepted, even if it was stopped before the release.
+        """
         if goal.key.kind == "service" and goal.key in self.uses and actual and actual.get("state") == "started":
             actual = {name: value for name, value in actual.items() if name != "state"}
         return goal.is_met_by(actual)
 
 
 def _after(state: Attributes | None, resource: Resource) -> dict[str, Any] | None:
-    """Return `state` after the step of `resource`. Only its own changes count, since its probe saw no earlier ones."""
+    """Return `state` after the step of `resource`.
+
+    The step was probed on a host that lacks the changes of earlier steps, so `resource.after` lacks them too. Only the
+    attributes that this step declares or changes are therefore taken from it.
+    """
     before, after = resource.before or {}, resource.after
     if after is None:
         return None
@@ -157,7 +169,7 @@ class RevisionActions:
         for action in ran:
             claim = action.claims[0]
             self._digests.add((claim.host, digest_of(action)))
-            if digest_of(action):
+            if digest_of(action):  # the revision's apply has recorded the arguments, so they are known after all
                 self._unknown.discard((claim.host, stable_address(claim.address)))
         tasks = project.loader.tasks.values()
         self._tasks = {each for task in tasks for each in (stable_address(task.address), task.name) if each}

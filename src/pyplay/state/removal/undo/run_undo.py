@@ -67,7 +67,7 @@ class RunUndo:
     The attribute `scopes` holds the changes by scope, and then by resource.
     """
 
-    is_whole_run = True
+    is_whole_run = True  # false in `FileRestore`, which restores only the observed files of some tasks
 
     def __init__(self, ledger: Ledger, run: str, changes: Iterable[ChangeRecord]) -> None:
         self._ledger = ledger
@@ -77,7 +77,7 @@ class RunUndo:
         self._former = FormerClaims(run)
         # The files that changed while tasks ran, by scope and task, and those of them that this undo restores.
         self._observed: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)
-        self._restored_files: dict[Key, Key] = {}  # the resource for which each file stands
+        self._restored_files: dict[Key, Key] = {}  # by file, the third-party resource that restoring it undoes
         records: list[ChangeRecord] = []
         for record in changes:
             if record.observation:
@@ -127,7 +127,7 @@ class RunUndo:
         return ()
 
     def notes(self, shown: Sequence[Removal]) -> Iterator[str]:
-        """Yield how to restore the files that `shown` lists."""
+        """Yield how to restore the observed files that `with_observed_files` has listed in the `shown` removals."""
         listed = (self._observed.get((each.key.scope, *task_of(each.claim))) for each in shown if each.advice.evidence)
         if any(records and not changed_database(records) for records in listed):
             yield f"To restore the files of one task: pyplay undo {self._run} {RESTORE_FILES_OPTION} 'TASK NAME'"
@@ -158,7 +158,7 @@ class RunUndo:
         removal = _removal_for_action(action)
         tasks = self._actions[action.key.scope]
         is_reported = has_reported_change(removal)
-        if is_reported or removal.claim.claimant not in tasks:
+        if is_reported or removal.claim.claimant not in tasks:  # keep one per task, preferably one with a change
             tasks[removal.claim.claimant] = removal
         is_command = traits_of(removal.claim.action).runs_command
         if is_command and is_reported:
@@ -207,29 +207,40 @@ class RunUndo:
             if self._is_due(entries.get(key), records)
         }
         removals |= kept_by(BEFORE_PROBE, removals, self._facts)
+        # Some resources cannot be removed alone, but go with another one, as the grants of a new database role do.
         forgotten = [each.entry for each in removals.values() if each.disposition is Disposition.FORGET]
         by_id = {key.id: removal for key, removal in removals.items()}
-        removals |= {each.key: each for each in attached_to(by_id, forgotten, rules)}  # the grants of a new role
+        removals |= {each.key: each for each in attached_to(by_id, forgotten, rules)}
         for key, removal in removals.items():
             if removal.disposition is Disposition.RELEASE:  # only its entry is left to restore
                 removals[key] = replace(removal, gone=True)
-        # A secret name that cannot be decrypted differs between records, so the lookup above misses it. Its
-        # placeholder, the alias, does not differ. Such a resource is listed as kept.
-        changed_entries = (records[0].entry for records in self.scopes[scope].values())
-        aliases = {entry.alias for entry in changed_entries if not entry.is_named}
-        for entry in entries.values():
-            if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
-                removals[entry.key] = own_disposition(entry, entry.last_claims, rules, with_data=with_data)
+        for entry in self._changed_with_unreadable_name(scope, entries):  # these are listed as kept
+            removals[entry.key] = own_disposition(entry, entry.last_claims, rules, with_data=with_data)
         removals = self._files_of_described_modules(removals) | removals
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
         ordered = RemovalOrder(reversed(removals.values())).sorted()
-        # A service that starts before the last file is reverted runs with that file's old content.
+        self._add_restarts_for_early_starts(scope, ordered)
+        return [*ordered, *self._releases(scope, entries)]
+
+    def _changed_with_unreadable_name(self, scope: str, entries: Mapping[Key, LedgerEntry]) -> Iterator[LedgerEntry]:
+        """Yield the `entries` that the run has changed, and whose secret name cannot be decrypted.
+
+        The key of such a resource differs between its entry and its change records. So they are matched by `alias`,
+        the placeholder for the name.
+        """
+        changed_entries = (records[0].entry for records in self.scopes[scope].values())
+        aliases = {entry.alias for entry in changed_entries if not entry.is_named}
+        for entry in entries.values():
+            if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
+                yield entry
+
+    def _add_restarts_for_early_starts(self, scope: str, ordered: Sequence[Removal]) -> None:
+        """Add a restart for each service that the undo starts before it has reverted its last file."""
         up_to_last_file = dropwhile(lambda each: not _changes_file(each), reversed(ordered))
         for removal in up_to_last_file:
             if new_service_state(removal) == "started":
                 self._add_restart(scope, removal.claim)
-        return [*ordered, *self._releases(scope, entries)]
 
     def _files_of_described_modules(self, removals: Mapping[Key, Removal]) -> dict[Key, Removal]:
         """Return removals that restore the observed files of the third-party modules among `removals`.
@@ -307,7 +318,8 @@ class RunUndo:
         removal = own_disposition(entry, claims, rules, with_data=with_data, undone=current)
         undo_data_digests = tuple(record.kept for record in records if record.kept)
         returns = not was_created and (last.is_removal or entry.attributes is None)
-        found = first.before if "content" in (first.before or ()) and entry.key.kind == "path" else None
+        was_file = "content" in (first.before or ()) and entry.key.kind == "path"
+        found = first.before if was_file else None
         removal = replace(removal, found=found, kept=undo_data_digests, returns=returns, remains=False)
         if not removal.sealed:  # `sealed`: what would revert it is encrypted with another key
             removal = self._with_saved_data(removal)
@@ -325,21 +337,27 @@ class RunUndo:
         found = change.before
         if change.is_removal or recorded is None or found is None:
             return recorded
+        # The undo data names the attributes that the change has altered. If it does not, all of them count as altered.
         altered = json.loads(self._ledger.content(change.kept) or "{}").get("altered", recorded)
         names = {"owner", "group", "mode"} if change.entry.key.kind == "path" else set(found)
         untouched = names.intersection(found, recorded).difference(altered)
         return {**recorded, **{name: found[name] for name in untouched}}
 
     def _with_saved_data(self, removal: Removal) -> Removal:
-        """Return `removal`, extended to restore values that only the run's undo data has, as a prune could not."""
+        """Return `removal`, extended to restore what only the run's undo data has.
+
+        - The attributes in `kind.saved`, such as a password, of which the ledger's entry has only a digest.
+        - The lines that a third-party module has edited in a file. The undo data then has the key "file".
+        - A resource that the run has deleted (`removal.returns`).
+        """
         rule = removal.rule
         kind = kind_of(removal.key.kind)
         former = removal.entry.original
         undo_data = undo_data_of(self._ledger, removal)
-        if kind.saved and not isinstance(rule.restore, bool):
+        if kind.saved and not isinstance(rule.restore, bool):  # `restore` lists the attributes that a module restores
             removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
-        if "file" in undo_data and not removal.has_destroy_false:  # the edits of a third-party module
-            removal = replace(removal, rule=UndoRule(remove=True, restore=True))
+        if "file" in undo_data and not removal.has_destroy_false:
+            removal = replace(removal, rule=UndoRule(remove=True, restore=True))  # by pyplay's code, not the module's
         elif not removal.returns:  # what `own_disposition` has decided stands
             return removal
         disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
@@ -355,8 +373,9 @@ class RunUndo:
                 removals[resource] = replace(removals[resource], disposition=Disposition.RELEASE, reason="", gone=True)
         removals |= kept_by(HOST_ANSWERS, removals, self._facts)
         removals = {removal.key: removal for removal in _without_losses_in_checkouts([*removals.values()])}
+        # If the run copied a file on the host and then ran a command, the original may be gone by now. Read each
+        # original, so that the rule `last_copy` can keep a copy that is the only one left.
         copies = (each for key, each in removals.items() if each.changes and key in self._facts.before_command)
-        # Read the originals of the copies that a command has followed, for the rule `last_copy`.
         sources = {source: each.claim for each in copies if (source := self._facts.source_of(each))}
         found = _read_through_links(read, sources, avoided=removals)
         facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]), sources=found)
@@ -367,7 +386,8 @@ class RunUndo:
 
     def _as_shown(self, removal: Removal) -> Removal:
         """Return `removal` as the preview shows it. If its change has destroyed something, its reason says so."""
-        removal = replace(removal, loss="", remains=False)  # no undo can be undone
+        # `loss` warns that a removal cannot be undone. That holds for every removal of an undo, so omit the warning.
+        removal = replace(removal, loss="", remains=False)
         if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so it is restored already
             return replace(removal, disposition=Disposition.RELEASE)
         had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
@@ -415,9 +435,9 @@ def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]
     going = {each.key for each in probed if each.key.kind == "checkout" and each.disposition is Disposition.REMOVE}
     for removal in probed:
         above = needs_of(removal.key.id, ()) if going and _restores(removal) else ()
-        if removal.gone and removal.key._replace(kind="checkout") in going:
+        if removal.gone and removal.key._replace(kind="checkout") in going:  # the checkout's own directory
             yield replace(removal, disposition=Disposition.RELEASE)
-        elif any(Key(removal.key.scope, *need) in going for need in above):
+        elif any(Key(removal.key.scope, *need) in going for need in above):  # a restored path in the checkout
             yield replace(removal, reason="")
         else:
             yield removal

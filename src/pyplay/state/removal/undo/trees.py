@@ -37,7 +37,7 @@ def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) 
     """
     records = list(changes)
     clones = defaultdict[str, dict[str, bool]](dict)  # by scope and path: whether the directory itself is new
-    inside = defaultdict[str, list[int]](list)  # by scope: the indexes of the changes to cloned paths
+    cloned_indexes = defaultdict[str, list[int]](list)  # by scope: where `records` has the changes to cloned paths
     for index, record in enumerate(records):
         scope, kind, path = record.entry.key
         if kind == "checkout" and record.before is None:
@@ -46,11 +46,11 @@ def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) 
             if former_directory != "used":
                 clones[scope][path] = former_directory is None
         elif kind == "path":
-            is_cloned = clones[scope].get(path) or any(path.startswith(top + "/") for top in clones[scope])
-            if is_cloned:
-                inside[scope].append(index)
+            is_made_for_clone = clones[scope].get(path)  # the checkout's own directory, if it did not exist before
+            if is_made_for_clone or any(path.startswith(top + "/") for top in clones[scope]):
+                cloned_indexes[scope].append(index)
             if record.change is Change.REMOVE and (record.before or {}).get("type") == "directory":
-                for earlier in inside[scope]:
+                for earlier in cloned_indexes[scope]:
                     records[earlier] = _gone_with(records[earlier], path)
     return records
 
@@ -96,11 +96,11 @@ def _may_be_setting(record: ChangeRecord) -> bool:
 def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool:
     """Whether `tree` has written the file of `entry`.
 
-    Its undo data may list the files that it has overwritten. Otherwise any file in its directory counts, apart from
-    those that another task has created.
+    The tree's undo data may list the overwritten files, each as the first 12 digits of the digest of its path.
+    Without that list, any file in the tree's directory counts, apart from those that another task has created.
     """
     file = entry.key.id.file
-    if (entry.attributes or {}).get("type") == "directory":  # a tree sets owner and mode of those that it finds, too
+    if (entry.attributes or {}).get("type") == "directory":  # a tree also sets owner and mode of existing directories
         return is_within(file, tree.entry.key.id.file)
     if overwritten := json.loads(ledger.content(tree.kept) or "{}").get("overwritten"):
         return text_digest(file)[:12] in str(overwritten)
@@ -120,7 +120,10 @@ def _was_not_as_recorded(record: ChangeRecord) -> bool:
 
 
 def _saves_no_files(ledger: Ledger, update: ChangeRecord) -> bool:
-    """Whether `update` has overwritten files without saving their former content."""
+    """Whether `update` has overwritten files without saving their former content.
+
+    That is so for a checkout that had local modifications, for an archive, and for a `copy` of a whole directory.
+    """
     was_modified = update.entry.key.kind == "checkout" and bool((update.before or {}).get("modified"))
     return was_modified or kind_of(update.entry.key.kind).saves_nothing or _is_recursive(ledger, update, "copy")
 
@@ -133,23 +136,25 @@ def _is_recursive(ledger: Ledger, record: ChangeRecord, module: str) -> bool:
 
 
 def without_partly_restored_archives(removals: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `removals`. If the files of a pruned archive are not all restored, only its ledger entry is.
+    """Yield `removals`. If some files of a pruned archive are not restored, restore only the archive's ledger entry.
 
     An undo unpacks nothing. It restores the files that the prune has deleted, but not those of the old release
     which the new one has overwritten.
     """
     kept = list(filter(keeps_change, removals))
-    newer_trees = [each.key for each in kept if kind_of(each.key.kind).is_tree]
-    with_lost_files = {each.claim.claimant for each in kept if each.returns}
+    newer_trees = [each.key for each in kept if kind_of(each.key.kind).is_tree]  # the trees that the undo leaves
+    # `returns` marks a deleted resource that the undo should recreate. If its removal is kept, it stays deleted.
+    tasks_with_lost_files = {each.claim.claimant for each in kept if each.returns}
 
     def is_restored(archive: Removal) -> bool:
         top = archive.key.id.file
         others = (tree.id.file for tree in newer_trees if tree.scope == archive.key.scope)
         is_overwritten = any(is_within(top, other) or is_within(other, top) for other in others)
-        return not is_overwritten and archive.claim.claimant not in with_lost_files
+        return not is_overwritten and archive.claim.claimant not in tasks_with_lost_files
 
     for removal in removals:
-        if removal.key.kind == "archive" and removal.returns and removal.changes and not is_restored(removal):
+        recreates_archive = removal.key.kind == "archive" and removal.returns and removal.changes
+        if recreates_archive and not is_restored(removal):
             yield replace(removal, disposition=Disposition.RELEASE, gone=True)
         else:
             yield removal
@@ -158,7 +163,8 @@ def without_partly_restored_archives(removals: Sequence[Removal]) -> Iterator[Re
 def with_states_before_recurse(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[ChangeRecord]:
     """Yield a run's `changes`, with a corrected former state for the paths below a `file` task with `recurse`.
 
-    A later task finds there the owner and mode that `recurse` has just set. The ledger's entry has the earlier ones.
+    For example, `recurse` gives all of `/srv/app` to `www`, and a later task edits `/srv/app/conf`. That task reports
+    `www` as the former owner. The real one is in `record.previous`, the file's ledger entry from before the run.
     """
     trees = defaultdict[str, list["LedgerEntry"]](list)  # by scope
     for record in changes:
