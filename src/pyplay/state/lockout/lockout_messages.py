@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from enum import Enum
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -16,7 +17,6 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.tasks.login_check import LoginOutcome
-from enum import Enum
 
 _MAX_REASON_LENGTH = 500
 _OTHER_WAY = "if this was unintended, log in as another user or at the machine's console"

@@ -59,7 +59,7 @@ from pyplay.state.removal.shared_steps import (
     confirm,
     current_rollouts,
     lock_scopes,
-    report_unsettled,
+    report_unknown_outcomes,
     settle_applies,
 )
 
@@ -274,8 +274,8 @@ class DestroyOperation:
             remover.reporter.print_line(f"Not reverted: {join_names(names)}.")
             if remover.hosts.is_limited:
                 remover.reporter.print_line("--only does not revert resources on hosts that --limit excludes.")
-        unsettled_code = report_unsettled(remover, self.stack)
-        return code or unsettled_code
+        unknown_code = report_unknown_outcomes(remover, self.stack)
+        return code or unknown_code
 
 
 def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:

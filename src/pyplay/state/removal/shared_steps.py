@@ -59,9 +59,11 @@ def current_rollouts(project: Project, find_playbooks: Callable[[], Sequence[str
         return None
 
 
-def report_unsettled(remover: Remover, stack: str, run: str = "") -> int:
+def report_unknown_outcomes(remover: Remover, stack: str, run: str = "") -> int:
     """Name the resources whose outcome in an apply of `stack`, or only in `run`, is unknown. Return the exit code."""
-    entries = [entry for entry in unsettled(remover.project, remover.ledger, stack) if run in ("", entry.run)]
+    entries = [
+        entry for entry in with_unknown_outcome(remover.project, remover.ledger, stack) if run in ("", entry.run)
+    ]
     if not entries:
         return 0
     names = join_names([f"{describe(entry)} on {entry.key.scope}" for entry in entries])
@@ -196,7 +198,7 @@ def settle_applies(project: Project, ledger: Ledger, stack: str, *, waits: bool)
         recover(project, ledger, hosts)
 
 
-def unsettled(project: Project, ledger: Ledger, stack: str) -> list[LedgerEntry]:
+def with_unknown_outcome(project: Project, ledger: Ledger, stack: str) -> list[LedgerEntry]:
     """Return the resources on the selected hosts that an apply of `stack` may or may not have changed."""
     hosts = _limited_hosts(project)
     entries = (intent.entry for intent in all_intents(ledger))

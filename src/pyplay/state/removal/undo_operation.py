@@ -49,9 +49,9 @@ from pyplay.state.removal.shared_steps import (
     confirm,
     current_rollouts,
     lock_scopes,
-    report_unsettled,
+    report_unknown_outcomes,
     settle_applies,
-    unsettled,
+    with_unknown_outcome,
 )
 from pyplay.state.removal.undo.file_restore import BLOCKED, FileRestore
 from pyplay.state.removal.undo.observed import without_restored
@@ -313,8 +313,8 @@ class UndoOperation:
         code = self._show(ask=ask)
         if code is None:
             return None
-        unsettled_code = report_unsettled(self.remover, self.stack, self._run.name)
-        return self._with_advice(code or unsettled_code)
+        unknown_code = report_unknown_outcomes(self.remover, self.stack, self._run.name)
+        return self._with_advice(code or unknown_code)
 
     def _with_advice(self, code: int) -> int:
         """Return `code`. If the undo has failed, first print the `pyplay rollback` command that may succeed instead."""
@@ -396,14 +396,14 @@ class UndoOperation:
         for line in self._unrecorded_action_lines():
             remover.reporter.print_line(line)
         code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))
-        unsettled_code = report_unsettled(remover, stack, self._run.name)
+        unknown_code = report_unknown_outcomes(remover, stack, self._run.name)
         # The run counts as undone only if nothing of it is left, and the undo has covered all its hosts.
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
-        is_incomplete = is_partial or remover.reporter.code or unsettled_code or not_undone(self._removals)
+        is_incomplete = is_partial or remover.reporter.code or unknown_code or not_undone(self._removals)
         if not is_incomplete and all(map(remover.hosts.covers, claims)):
             record_undone(remover.ledger, stack, self._run.name)
         self.reverted_hosts = () if code else hosts
-        return self._with_advice(code or unsettled_code or self._handlers.code)
+        return self._with_advice(code or unknown_code or self._handlers.code)
 
     def _record_completed(self) -> None:
         """Record the hosts on which no removal is left, so that a repeated undo leaves them alone."""
@@ -411,7 +411,7 @@ class UndoOperation:
         if remover.undoes_lockout:  # the undo of a lockout covers only some of a host's machines
             return
         left = (*remover.recorder.missed(self._removals), *not_undone(self._removals))
-        unknown = (entry.claims[0] for entry in unsettled(remover.project, remover.ledger, self.stack))
+        unknown = (entry.claims[0] for entry in with_unknown_outcome(remover.project, remover.ledger, self.stack))
         incomplete = {claim.host for claim in (*unknown, *(claim for removal in left for claim in removal.claims))}
         completed = {claim.host for claim in self._claims} - incomplete - self._completed
         if completed and not self._changes.is_whole_run:

@@ -168,7 +168,7 @@ def _possibly_declared(claims: Iterable[Claim], groups: set[str]) -> set[str]:
     """Return those of `groups` that `claims` may declare. A task without `append` declares all of them.
 
     So does a task that has `groups` in `ignore_changes`. A claim watches `groups` as a whole if its task has no
-    `append`, and otherwise single memberships such as `groups:adm`.
+    `append`, and otherwise memberships such as `groups:adm`.
     """
     declared: set[str] = set()
     for claim in claims:
