@@ -35,10 +35,13 @@ IN_HOSTVARS = "hostvars."  # the prefix of a variable's name when it is read thr
 def read_in_apply(
     call: Call, compute: Callable[[], Any], baselines: Mapping[str, str], *, strict: bool, task_log: str
 ) -> Any:
-    """Return the result of a lookup, filter or test, and tell the current task if the plan has had another."""
+    """Return the result of a lookup, filter or test, and tell the current task if it differs from the plan's.
+
+    `task_log` is the file that lists what may write on the controller, or "" if nothing does (see `local_writes`).
+    """
     if task_log and call.effects.acts and call.effects.may_read_files:  # as `password` and `pipe`, it may write one
         compute = partial(logged_lookup, task_log, call, compute)
-    if strict and tells_time(call.question):  # no later time has been reviewed
+    if strict and tells_time(call.question):  # `--strict` keeps the plan's time, which the user has reviewed
         return read_plainly(call, compute)
     result, is_new = current_result(call, compute, baselines)
     if is_new and (exemption := _WATCHING.get()) is not None:
@@ -52,7 +55,7 @@ class PlanExemption:
     If `unplanned` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
     reads one of `variables`, or a source that the apply has rewritten.
 
-    `new_result` says so if a lookup has given the task another result than the plan. That matters only if the task
+    `new_result` is a message if a lookup has given the task another result than the plan. That matters only if the task
     then does something else (see `task_checks`).
     """
 
@@ -73,7 +76,11 @@ class PlanExemption:
 
     @contextmanager
     def watching_sources(self, *, strict: bool, writes_here: bool, may_lack_files: bool) -> Generator[None]:
-        """Notice if the block finds other files or results than the plan has assumed."""
+        """Notice if the block finds other files or results than the plan has assumed.
+
+        Files are watched only if the apply `writes_here`, on the controller, or if its snapshot `may_lack_files`. Under
+        `--strict`, a rewritten file grants no exemption.
+        """
         before = _WATCHING.get()
         _WATCHING.set(self)
         listener = partial(self._note_path, may_grant=writes_here and not strict)
@@ -88,7 +95,7 @@ class PlanExemption:
         self.granted = self.granted or (may_grant and was_rewritten(path))
 
     def disputes(self) -> list[str]:
-        """Return the lines that stop the host, if the task has read a file that is disputed (see `Replay`)."""
+        """Return the error lines that stop the host if the task has read a disputed file (see `Replay`)."""
         paths, self._unchecked_paths = self._unchecked_paths, set()
         if paths and not self._disputes:
             self._disputes = disputed_lines(paths)

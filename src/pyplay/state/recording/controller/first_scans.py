@@ -1,4 +1,8 @@
-"""Scan the machines that a batch of an apply may change, just before it begins. See `inspection.baseline_update`."""
+"""Scan the watched directories of the machines that a batch of an apply may change, just before it begins.
+
+A second scan follows at the apply's end. What differs between the two is the apply's own work, and so is not reported
+as an unmanaged change. See `inspection.baseline_update`.
+"""
 
 from __future__ import annotations
 

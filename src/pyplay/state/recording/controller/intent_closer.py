@@ -4,7 +4,8 @@ An intent is deleted once the outcome of its call is recorded. It stays open whi
 `recovery` can look for the change later:
 
 - The call is still running.
-- The call got no answer (`Step.cut_off`). The intent's entry then becomes `tainted`.
+- The call got no answer (`Step.cut_off`). The intent's entry then becomes `tainted`. But if the call would have
+  created its resource and the connection was lost, the intent is deleted.
 - The call has left an async job running (`Step.detached`). The intent's entry then becomes `pending`.
 
 An intent holds the ledger entry that the change would lead to, whose one claim names the task.
@@ -107,7 +108,7 @@ class IntentCloser:
             return True  # `async_status` has reported the job's change
         has_answer = awaits_job or (step is not None and not step.ending.cut_off)
         if has_answer:
-            return False
+            return False  # `_still_open` decides by that answer: it omits the intent unless a job is still running
         if not was_unanswered and _item_of(intent) in self.unstarted:
             return True  # the call was never made
         # The call may never have arrived. If somebody then creates the resource by hand, recovery would record it as

@@ -1,7 +1,7 @@
 """Find the addresses that the tasks of a run had before it.
 
-A command may have loaded a task's change, as under `when: rules is changed`. After an undo, it must run again, so the
-next apply reports that task as changed. That apply may use the earlier project, where the task has another address.
+For example, the task A writes rules, and the command B loads them under `when: rules is changed`. After an undo, B must
+run again, so the next apply reports A as changed. That apply may use the earlier project, where A has another address.
 """
 
 from __future__ import annotations
@@ -23,8 +23,8 @@ def earlier_addresses(
 ) -> dict[str, set[str]]:
     """Return the earlier addresses of each task that `run` has renamed or moved, by its new address.
 
-    Those are the addresses of the claims that its resource had before. If the resource is new, too, they are those of
-    the tasks with the same name whose resources `run` has pruned.
+    - If the task's resource was recorded before, use the addresses of its earlier claims.
+    - If the resource is new, use the addresses of the tasks with the same name whose resources `run` has pruned.
     """
     pruned: defaultdict[str, set[str]] = defaultdict(set)  # the addresses, by the task's name
     for removal in removals:
