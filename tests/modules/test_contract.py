@@ -198,14 +198,16 @@ def test_a_mode_that_the_kernel_does_not_accept_is_not_a_change(asked: int, kept
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
 @pytest.mark.parametrize("check", [False, True])
-def test_a_path_below_an_unreadable_directory_is_absent_with_a_warning(module: RunModule, *, check: bool) -> None:
+def test_a_path_below_an_unreadable_directory_is_absent_with_a_warning(load: Any, *, check: bool) -> None:
+    file = load("file")  # as root, because another user may be unable to read the checkout
     with tempfile.TemporaryDirectory(dir="/tmp") as top:
 
         def outcome() -> object:
-            result = module("file", path=f"{top}/x/y", state="absent", check=check)
+            options = {"path": f"{top}/x/y", "state": "absent", "_ansible_check_mode": check}
+            result = call(file.run, file.OPTIONS, options, "file")
             return bool(result.get("failed")), result["changed"], len(result.get("warnings", ()))
 
-        assert outcome() == (False, False, 0)  # as root, which also loads the module
+        assert outcome() == (False, False, 0)
         assert as_nobody(outcome) == str((False, False, 1))
 
 
