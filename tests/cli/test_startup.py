@@ -199,9 +199,8 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
         "pyplay.state.lifecycle.modes",
         "pyplay.state.lifecycle.regular_mode",
     }
-    packages = {"state", "unknowns", "resources", "ledger"}
-    ours = set(ours) - choose_the_mode - {"pyplay.base.state"}
-    assert not [name for name in ours if packages & set(name.split("."))]
+    assert {name for name in ours if name.split(".")[1] == "state"} <= choose_the_mode
+    assert not [name for name in ours if {"unknowns", "resources", "ledger"} & set(name.split("."))]
 
 
 @pytest.mark.long
