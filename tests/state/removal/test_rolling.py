@@ -102,6 +102,16 @@ def test_an_undo_finishes_each_batch_before_the_next_and_warns_of_the_skipped_dr
     assert "--run-pre-post-tasks" in site.out
 
 
+def test_an_undo_does_not_claim_that_a_play_without_a_drain_has_one(site):
+    site.start(rolling(pre_tasks=None, post_tasks=None))
+    site.run(*APPLY, "-e", "version=2")
+    site.run(*UNDO, "--check")  # it does not load the playbook, so it cannot know
+    assert "without its pre_tasks and post_tasks, if it has any," in " ".join(site.out.split())
+    site.run(*UNDO, "--run-handlers")
+    assert "pre_tasks" not in site.out
+    assert site.contents() == "111"
+
+
 def test_an_undo_drains_each_batch_and_starts_where_the_apply_failed(site):
     site.start(rolling())
     site.fail("restart", "b")
