@@ -138,7 +138,7 @@ ENTRY_POINTS = {
         controller.progress controller.run_apply controller.stale_plan controller.summary worker.task_checks
     """,
     "predict": "controller.create_plan worker.probes",
-    "removal": "api execute.removal_calls replacements.contents",
+    "removal": "api execute.remove_replaced replacements.contents",
     "lifecycle": "item_rules modes replace_triggered_by triggers",
     "recording": """
         controller.applied_actions controller.command_files controller.done_commands controller.first_reading

@@ -9,7 +9,8 @@ from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry, O
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status
-from pyplay.state.removal.undo.run_undo import RunUndo, not_undone
+from pyplay.state.removal.undo.remaining_changes import not_undone
+from pyplay.state.removal.undo.run_undo import RunUndo
 
 EARLIER, RUN, LATER = map(timed_name, (1, 3, 5))
 OLD, NEW = {"type": "file", "content": "old"}, {"type": "file", "content": "new"}
@@ -75,7 +76,7 @@ def test_the_steps_of_an_undo(tmp_path, run, afterwards, steps, left):
     assert (
         ", ".join(f"{'return' if each.returns else each.disposition} {each.key.identity}" for each in decided) == steps
     )
-    assert " ".join(each.key.identity for each in not_undone([*decided, *undo.actions_in("h")])) == left
+    assert " ".join(each.key.identity for each in not_undone([*decided, *undo.actions.in_scope("h")])) == left
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 
 Suppose that a task creates a database, with `ignore_changes`, an action on `after_create`, and `prevent_destroy`:
 
-1. `item_rules` wraps the task. It evaluates the rules, and tries the module call in check mode.
+1. `item_rules` wraps the task. It evaluates the rules (`condition_checks`), and tries the module call in check mode.
 2. The database is new, so the call is made. In later runs, the module `ignore_changes` keeps the ignored options from
    changing it.
 3. `item_actions` finds that `after_create` fires, and `triggers` runs that action.

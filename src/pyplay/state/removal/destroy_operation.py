@@ -44,13 +44,13 @@ from pyplay.state.removal.common.selection import Selection, count_left, left_no
 from pyplay.state.removal.common.stack_notes import stack_notes
 from pyplay.state.removal.common.suggested_commands import existing_command, with_commands
 from pyplay.state.removal.execute.actions import with_actions
-from pyplay.state.removal.execute.probing_existing import probe_orphans
-from pyplay.state.removal.execute.removal_handlers import (
-    RemovalHandlers,
+from pyplay.state.removal.execute.notified_handlers import (
     with_all_handlers,
     with_handlers_unless_warned,
     with_notified_names,
 )
+from pyplay.state.removal.execute.probing_existing import probe_orphans
+from pyplay.state.removal.execute.removal_handlers import RemovalHandlers
 from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.remaining_files import notes_on, remaining_files

@@ -26,9 +26,9 @@ from pyplay.state.recording.worker.protection import check_removals, refuse
 from pyplay.state.removal.common.existing import check_names
 from pyplay.state.removal.common.suggested_commands import existing_command, suspects_note
 from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.notified_handlers import with_handlers
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.probing_existing import probe_orphans
-from pyplay.state.removal.execute.removal_handlers import with_handlers
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.left_access import with_left_access
 from pyplay.state.removal.orphans.search import search_ledger

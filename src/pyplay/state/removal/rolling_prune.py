@@ -14,7 +14,7 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.state.plan.model.removals import by_machine
 from pyplay.state.plan.model.steps import CONTROLLER, Verdict
 from pyplay.state.removal.common.order import RemovalOrder
-from pyplay.state.removal.execute.removal_handlers import read_by_handlers
+from pyplay.state.removal.execute.notified_handlers import read_by_handlers
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Sequence

@@ -34,7 +34,8 @@ from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.removal_handlers import with_playbooks
 from pyplay.state.removal.execute.removal_recorder import NOTHING
 from pyplay.state.removal.execute.removal_reporter import FAILED
-from pyplay.state.removal.undo.run_undo import has_reported_change, not_undone
+from pyplay.state.removal.undo.remaining_changes import not_undone
+from pyplay.state.removal.undo.run_actions import has_reported_change
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence

@@ -38,9 +38,10 @@ from pyplay.state.removal.common.batches import combined, playbook_rollouts
 from pyplay.state.removal.common.dispositions import keep_needed, keeps_change
 from pyplay.state.removal.common.suggested_commands import PRE_POST_OPTION
 from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.notified_handlers import with_all_handlers
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
-from pyplay.state.removal.execute.removal_handlers import RemovalHandlers, with_all_handlers
+from pyplay.state.removal.execute.removal_handlers import RemovalHandlers
 from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.execute.undo_batches import UndoBatches
@@ -55,6 +56,7 @@ from pyplay.state.removal.shared_steps import (
 )
 from pyplay.state.removal.undo.file_restore import BLOCKED, FileRestore
 from pyplay.state.removal.undo.observed import without_restored
+from pyplay.state.removal.undo.remaining_changes import not_undone
 from pyplay.state.removal.undo.renames import also_claimed_at, earlier_addresses
 from pyplay.state.removal.undo.run_selection import (
     advice_to_undo_another,
@@ -65,7 +67,7 @@ from pyplay.state.removal.undo.run_selection import (
     playbooks_of_run,
     unrecorded_after,
 )
-from pyplay.state.removal.undo.run_undo import RunUndo, not_undone
+from pyplay.state.removal.undo.run_undo import RunUndo
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
@@ -199,7 +201,7 @@ class UndoOperation:
         """Return the run's actions, such as commands, to list as not undone. A host with nothing to do has none."""
         changes, hosts = self._changes, self.remover.hosts
         finished = self._completed.difference(self._pending)
-        actions = [each for scope in scopes for each in changes.actions_in(scope) if hosts.covers(each.claim)]
+        actions = [each for scope in scopes for each in changes.actions.in_scope(scope) if hosts.covers(each.claim)]
         actions = self._batches.without_repeated(each for each in actions if each.claim.host not in finished)
         were_listed_by_earlier_undo = self._run.undone and not self._pending
         return [] if were_listed_by_earlier_undo else actions

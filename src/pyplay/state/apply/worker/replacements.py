@@ -44,7 +44,7 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
         replacement = replace(replacement, forced=False, reapplied=frozenset())
     removed = None
     if replacement.removes_first and replacement.removals:
-        from pyplay.state.removal.execute.removal_calls import remove_replaced  # noqa: PLC0415  # rarely needed
+        from pyplay.state.removal.execute.remove_replaced import remove_replaced  # noqa: PLC0415  # rarely needed
 
         # Another host may have recorded a resource in a cloud or a database server. Only that host's machine gets the
         # recorded arguments.

@@ -10,7 +10,7 @@ changed everything, as a command may. Where no prediction is possible, `Unknown.
 the item undecided until the apply. The methods called `defer_…` do that.
 
 Two kinds of item need more than module calls: `synchronize`, which gets a dry run of rsync (`transfer_probe`), and a
-task on a network device (`_run_on_device`).
+task on a network device (`device_checks`).
 """
 
 from __future__ import annotations
@@ -26,25 +26,17 @@ from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.unknowns.environment import FileText
-from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.calls.transfers import is_transfer
 from pyplay.state.plan.model import traits
-from pyplay.state.plan.model.forecast import (
-    ABSENT,
-    OPAQUE,
-    PROVISIONS,
-    REFRESHED,
-    UNSEEN,
-    Author,
-    Effect,
-    Forecast,
-    first_cause,
-)
+from pyplay.state.plan.model.forecast import ABSENT, OPAQUE, PROVISIONS, REFRESHED, UNSEEN, Author, Effect, Forecast
 from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.state.plan.model.steps import CONTROLLER, may_keep_content
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.controller_files import ControllerFiles
+from pyplay.state.predict.worker.device_checks import DeviceChecks
+from pyplay.state.predict.worker.known_content import run_with_known_content
 from pyplay.state.predict.worker.probes import content_diffs
 from pyplay.state.predict.worker.removed_lines import RemovedLines
 from pyplay.state.predict.worker.simulation import ExpectedWork, simulate
@@ -53,10 +45,7 @@ from pyplay.state.predict.worker.transfer_probe import probe_transfer
 from pyplay.state.recording.worker.item_recorder import ItemRecorder, uses_result
 from pyplay.tasks.actions import fetch
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
-from pyplay.tasks.actions.copy import put_content
-from pyplay.tasks.actions.files import Content
-from pyplay.tasks.actions.registry import action_of
-from pyplay.tasks.contract.comparison import COMMANDS, REQUESTS, UNWRITTEN_BACKUP
+from pyplay.tasks.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.parts import ActionOptions, RemoteCall, SendCall
@@ -74,7 +63,6 @@ if TYPE_CHECKING:
 
 
 _REVERTS = "the reverts"  # the forecast's task name for what a rollback restores from the record
-_FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 
 
 class ItemProbe:
@@ -337,57 +325,20 @@ class ItemProbe:
         if device.has_held_back and not self.recorder.is_check_mode:
             self.writes_to_device = True
             self.is_read_only_run = False
-        self._defer_if_commands_unknown(device, call, answer)
-        self._defer_if_source_changes(call, answer)
-        self._defer_if_lines_removed(answer)
+        is_read = not self.writes_to_device and (self.is_read_only_run or traits.is_read(call.task))
+        checks = DeviceChecks(self.recorder, self.forecasts, self.removed_lines)
+        checks.defer_if_commands_unknown(device, answer, is_read=is_read)
+        checks.defer_if_source_changes(call, answer)
+        checks.defer_if_lines_removed(answer)
         # With `backup: true`, the real run saves the device's configuration to a file, which a later task may read.
         if backup_path := answer.pop(UNWRITTEN_BACKUP, None):
             self.forecasts.add(CONTROLLER, Effect(task=call.task.label, paths=(backup_path,)))
         return answer
 
-    def _defer_if_commands_unknown(self, device: Device, call: ActionCall, answer: Result) -> None:
-        """Leave the item undecided if the plan cannot show what the real run would send to the device.
-
-        A plan sends `show running-config`, but does not send a request that may change the device. The plugin then
-        continues without the device's real answer, and `device.has_held_back` is set.
-        """
-        is_read = not self.writes_to_device and (self.is_read_only_run or traits.is_read(call.task))
-        # A step can show such requests only as the diff of a single module call.
-        can_be_shown = not is_read and len(self.recorder.calls) == 1 and answer.get("diff")
-        if device.has_held_back and not can_be_shown:
-            Unknown("the device's response to a request that may change its state").refuse()
-        # The plugin has used the connection without any module, so there is no call to show its change.
-        if device.was_called_directly and answer.get("changed") and not (is_read or self.recorder.calls):
-            Unknown("the requests that the action plugin sends outside check mode").refuse()
-
-    def _defer_if_lines_removed(self, answer: Result) -> None:
-        """Leave a device's item undecided if it may add again what an earlier one removes. Note what it removes."""
-        diffs = content_diffs(answer.get("diff"))
-        # For a module that would change the device, the last diff has the requests and commands that it would send.
-        if not diffs or REQUESTS not in diffs[-1]:
-            return
-        commands = [diffs[-1][REQUESTS], diffs[-1][COMMANDS]]
-        # The arguments of the module have the text of a `src`, too.
-        if remover := self.removed_lines.remover_of([each.args for each in self.recorder.calls], commands):
-            Unknown(f"configuration lines that '{remover}' removes and this task may add again").refuse()
-        self.removed_lines.add(self._item.task.label, commands)
-
     @property
     def removed_lines(self) -> RemovedLines:
         """What the earlier steps remove from the item's network device."""
         return RemovedLines(self.forecasts, self._item.target)
-
-    def _defer_if_source_changes(self, call: ActionCall, answer: Result) -> None:
-        """Leave a device's item undecided if an earlier task may write its `src`, as a `template` on localhost does."""
-        # The plugin finds `src` by itself, so any file of that name that an earlier task writes may be the one.
-        if isinstance(source := call.args.get("src"), str):
-            controller = self.forecasts.forecast(CONTROLLER)
-            name = "/" + source.rpartition("/")[2]
-            cause = first_cause(task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
-            if not cause and answer.get("failed"):
-                cause = controller.first_writer
-            if cause:
-                Unknown(f"a controller file that '{cause}' may change").refuse()
 
     def defer_if_fixable(self, error: Exception) -> None:
         """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
@@ -466,33 +417,6 @@ class ItemProbe:
         find_writer = self.files.writer_of if may_be_built or is_read_from_disk else self.files.writer_of_sources
         writer = find_writer(self.source_paths)
         return Unknown(f"a controller file that '{writer.task}' may change") if writer else None
-
-
-async def run_with_known_content(call: ActionCall) -> tuple[dict[str, Any], Unknown | None]:
-    """Run the action of `call`, and return its answer. Raises UnknownUseError if an argument is unknown.
-
-    If only the content of a file is unknown, its known part is used. That `Unknown` is then returned, too.
-    """
-    writes_text = traits_of(call.task.resolved_action).is_copy_or_template
-    content = unknown_in(call.args)
-    if content is not None:
-        required_args = {**call.args, "content": None} if writes_text else call.args
-        if (unknown := unknown_in(required_args)) is not None:
-            unknown.refuse()
-    else:
-        try:
-            return await action_of(call.task.resolved_action)(call), None
-        except UnknownUseError as use:
-            if not writes_text:
-                raise
-            content = use.unknown  # the arguments are known, but the template file uses an unknown variable
-    # Omit the options that are not set, and `mode: preserve`, which needs a source file.
-    args = {name: call.args[name] for name in _FILE_OPTIONS if call.args.get(name, "preserve") != "preserve"}
-    # The text has placeholders, as in "port=(known after apply)". The final newline keeps "No newline at end of file"
-    # out of its diff.
-    text = Content.of((content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))
-    name = str(call.args.get("src", "")).rpartition("/")[2]
-    return await put_content(call, args, text, name=name, source=""), content
 
 
 def _location(templar: Templar) -> str:

@@ -33,7 +33,7 @@ from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.conditions import truth_of
 from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.state.predict.worker.extra_calls import can_ask_host, extra_call, tolerating_errors
-from pyplay.state.predict.worker.item_probe import run_with_known_content
+from pyplay.state.predict.worker.known_content import run_with_known_content
 from pyplay.state.predict.worker.probes import without_known_content
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract.outcome import add_standard_keys

@@ -27,20 +27,17 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.kinds.secret_runs import SECRET_RUNS
-from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
+from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
 from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of, store_manifest
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT, resource_name
-from pyplay.ledger.secret_runs import content_claims, with_stack_checked
+from pyplay.ledger.resources.model import resource_name
 from pyplay.ledger.selection import Entries, Selection
-from pyplay.report.old_text import layout_of
 from pyplay.report.shown import join_names, one_line
 from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.state.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.state.inspection.baseline_update import BaselineUpdate
 from pyplay.state.inspection.differences import Override
-from pyplay.state.inspection.file_texts import applied_text
 from pyplay.state.inspection.machine_state import MachineState
 from pyplay.state.inspection.readers import apply_readers, digests_of_directories
 from pyplay.state.inspection.state_reader import Request, StateReader, deciding_claim
@@ -56,6 +53,7 @@ from pyplay.state.recording.controller.new_readings import (
     new_state,
     state_after_failure,
 )
+from pyplay.state.recording.controller.secret_writes import SecretWrites
 from pyplay.state.recording.worker.attachments import notes_of, steps_of
 
 if TYPE_CHECKING:
@@ -64,7 +62,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.claims import Report
     from pyplay.ledger.kinds.host_record import CommandPath, Edit
-    from pyplay.ledger.model import Claim, Document, Key, LedgerEntry
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
@@ -84,62 +82,6 @@ class _Contact(NamedTuple):
     host: str
     target: str
     task_id: int
-
-
-class _SecretWrites:
-    """Decides, from the readings at the end of a run of `stack`, which files may hold a secret that no task rendered.
-
-    For example, a task writes `app.conf`, and a `shell` task with `no_log` then appends a token. The file's final
-    digest is not the one that the first task reported. The file's entry therefore gets the marker `SECRET_TEXT`, so
-    that no diff shows the line.
-    """
-
-    def __init__(self, project: Project, ledger: Ledger, stack: str) -> None:
-        self._project = project
-        self._ledger = ledger
-        self._stack = stack
-        self._has_private_task = False
-
-    def add(self, result: TaskResult) -> None:
-        """Note whether a task has run under `no_log`."""
-        self._has_private_task |= result.private and not result.skipped
-
-    @property
-    def are_in_use(self) -> bool:
-        """Whether the run has had a secret, or a task with `no_log`."""
-        return self._has_private_task or bool(self._project.secrets)
-
-    def markers_of(self, entry: LedgerEntry, observed: Attributes | None, own: OwnChanges) -> tuple[str, ...]:
-        """Return the value for `entry.secret`, the list of what must not be shown of the resource.
-
-        If the run has secrets, and the file's content is not what its task has written, the list gains `SECRET_TEXT`.
-        """
-        if not self.are_in_use or SECRET_TEXT in entry.secret:
-            return entry.secret
-        is_path = entry.key.kind == "path"
-        found = (observed or {}).get("content" if is_path else FILE_CONTENT)
-        recorded = (entry.attributes or {}).get("content") if is_path else None
-        written = own.contents.get(entry.key.id.file, recorded)
-        if not found or not written or found == written:
-            return entry.secret
-        markers = [SECRET_TEXT]
-        if is_path and (data := applied_text(self._ledger, entry)) is not None:  # that text stays public
-            markers.append(LAYOUT + layout_of(data.decode("utf-8", "replace"), ()))
-        return tuple(sorted({*entry.secret, *markers}))
-
-    def with_checked(
-        self, view: Ledger, machine: str, entries: Iterable[LedgerEntry], has_checked: Callable[[Key, Claim], bool]
-    ) -> Iterable[Document]:
-        """Return the documents which record that this run has checked the stack's files on `machine` for secrets.
-
-        A file is excluded unless one of the tasks that write it `has_checked` its content. See `ledger.secret_runs`.
-        """
-        unchecked: list[LedgerEntry] = []
-        for entry in entries:
-            writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
-            if writers and not any(has_checked(entry.key, claim) for claim in writers):
-                unchecked.append(entry)
-        return with_stack_checked(view, machine, self._stack, unchecked)
 
 
 class Refresh:
@@ -175,7 +117,7 @@ class Refresh:
         self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
         self._busy: set[str] = set()  # the machines on which a task may still be running
         self._has_acted = False  # whether the run may have changed anything at all
-        self._secrets = _SecretWrites(project, ledger, stack)
+        self._secrets = SecretWrites(project, ledger, stack)
 
         # Filled while the machines are read.
         self._chosen_contacts: dict[str, _Contact] = {}  # by machine: the one through which it is read

@@ -9,7 +9,8 @@ Suppose that a site's file is removed from `/etc/nginx/conf.d`:
    the login depends on it.
 4. `undo_module` calls pyplay's own module for a file. For a package, `undo_by_module` would call the task's module.
 5. `removal_recorder` writes the `outcomes` to the ledger, and `removal_reporter` tells the user and `history_steps`.
-6. `removal_handlers` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
+6. `notified_handlers` finds that the task reloaded nginx when it made the file, and `removal_handlers` does so again.
+   `actions` adds `after_destroy`.
 
 `in_batches` has the scheduler repeat steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an
 undo, `dry_run` first checks that those can run, and `undo_batches` adds the `pre_tasks` and `post_tasks` of a rolling

@@ -8,14 +8,12 @@ This code runs in a worker, and calls modules without a playbook (see `direct_ca
 If the removal of a file fails, its directory stays, but unrelated removals continue. A resource that an undo fails to
 recreate is tried again once others are restored.
 
-`RemovalCall` also runs the lifecycle actions before and after each removal. `remove_replaced` uses it in the middle of
-an apply, to remove the old resources of a replacement.
+`RemovalCall` also runs the lifecycle actions before and after each removal.
 """
 
 from __future__ import annotations
 
 import json
-import posixpath
 from contextlib import suppress
 from functools import partial
 from itertools import chain, groupby, takewhile
@@ -26,7 +24,6 @@ from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreach
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import update
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import may_use
@@ -37,16 +34,17 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.user_directories import user_directories
 from pyplay.state.calls.examine import place_of
 from pyplay.state.calls.protocol import IDS
-from pyplay.state.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
+from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.state.plan.render.access_lines import controls_access
-from pyplay.state.removal.common.dispositions import describe, waiting_for
+from pyplay.state.removal.common.dispositions import waiting_for
 from pyplay.state.removal.common.needs import users_of
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.undo_data import undo_data_of
 from pyplay.state.removal.common.undo_rules import bare_name
+from pyplay.state.removal.execute.assumed_successes import with_assumed_successes
 from pyplay.state.removal.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.state.removal.execute.masked_errors import masked_error
-from pyplay.state.removal.execute.outcomes import UNREACHABLE, save_changes, transaction_of
+from pyplay.state.removal.execute.outcomes import UNREACHABLE, save_changes
 from pyplay.state.removal.execute.trust import safe_route, untrusted_creator
 from pyplay.state.removal.execute.undo_by_module import UndoByModule, creating_call, failure
 from pyplay.state.removal.execute.undo_module import (
@@ -129,7 +127,7 @@ class RemovalCall:
             await self._log_in_ahead(connect)
         outcomes = await self._attempt(connect, self._removals)
         if self._check:
-            outcomes = _with_assumed_successes(self._removals, outcomes)
+            outcomes = with_assumed_successes(self._removals, outcomes)
             if not connect.is_locked_out:
                 outcomes = await with_lockouts(connect, self._removals, outcomes)
             pairs = zip(self._removals, outcomes, strict=False)
@@ -543,37 +541,6 @@ class RemovalCall:
         return answers[: len(items)]
 
 
-def _with_assumed_successes(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
-    """Return the `outcomes` of check mode, with a success for each removal that check mode cannot try.
-
-    For example, an undo recreates a file, and then restores a line in it. In check mode the file is still missing, so
-    the host answers that there is nothing to restore.
-    """
-    if not any(outcome.status is Status.DONE for outcome in outcomes):
-        return outcomes
-    returned: list[ResourceId] = []
-    answers: list[RemovalAnswer] = []
-    for removal, outcome in zip(removals, outcomes, strict=False):
-        if removal.returns:
-            cannot_be_tried = outcome.obstacle is Obstacle.MISSING
-            if cannot_be_tried or outcome.status is Status.DONE:
-                returned.append(removal.key.id)
-        else:
-            seems_gone = outcome.status is Status.GONE
-            cannot_be_tried = seems_gone and any(_may_restore_along(resource, removal.key.id) for resource in returned)
-        answers.append(RemovalAnswer(Status.DONE) if cannot_be_tried else outcome)
-    return answers
-
-
-def _may_restore_along(resource: ResourceId, other: ResourceId) -> bool:
-    """Whether restoring `resource` may also restore `other`: a line of that file, or the service of that package."""
-    if resource.identity == other.file:
-        return True
-    name = posixpath.basename(resource.identity)
-    is_its_unit_file = other.identity in (name, f"{name}.service")
-    return other.kind == "service" and (resource.kind == "package" or is_its_unit_file)
-
-
 async def _run_actions(
     connect: DirectAccess, ledger: Ledger, actions: Sequence[Mapping[str, Any]]
 ) -> tuple[tuple[str, ...], bool]:
@@ -597,46 +564,3 @@ def _leaves_group(user: Removal, group: str) -> bool:
 
 def _is_member(user: Attributes, group: str) -> bool:
     return group in (user.get("group"), *groups_of(user))
-
-
-async def remove_replaced(
-    ledger: Ledger, removals: Sequence[Removal], run: str, connect: DirectAccess
-) -> RemovalAnswer:
-    """Carry out and record `removals`, just before the task that replaces them. All must be in the same scope.
-
-    Nothing is removed unless all of the removals still match the plan. If all are made, the answer's `reason` names the
-    homes that remain.
-    """
-    scope = removals[0].key.scope
-    changing = [removal for removal in removals if removal.changes]
-    entries = ledger.entries(scope)
-    for removal in removals:
-        now = entries.get(removal.key)
-        then = removal.entry
-        if now is None or (now.claims, now.ownership, now.tainted) != (then.claims, then.ownership, then.tainted):
-            return RemovalAnswer(Status.LEFT, f"{describe(then)} was updated in the ledger after the plan")
-    predicted = await RemovalCall(ledger, changing, check=True)(connect)
-    if obstacle := _first_failure(changing, predicted):
-        return obstacle
-    outcomes = await RemovalCall(ledger, changing, run, check=False, stops=True)(connect)
-    answered = zip(changing, outcomes, strict=False)
-    completed = [(removal, outcome) for removal, outcome in answered if outcome.is_complete]
-    if len(completed) == len(changing):
-        completed += [(removal, RemovalAnswer(Status.DONE)) for removal in removals if not removal.changes]
-    update(ledger, lambda: transaction_of(ledger.entries(scope), completed, run))
-    complaints = tuple(text for outcome in outcomes for text in outcome.complaints)
-    remainders = [outcome.remainder_of(removal) for removal, outcome in completed]
-    done = RemovalAnswer(Status.DONE, "; ".join(filter(None, remainders)), complaints=complaints)
-    return _first_failure(changing, outcomes) or done
-
-
-def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer]) -> RemovalAnswer | None:
-    """Return the outcome that explains why some of `removals` were not made, or None if all were made."""
-    no_response = RemovalAnswer(Status.FAILED, "no response from the host")
-    for removal, outcome in zip(removals, (*outcomes, no_response), strict=False):
-        if outcome.halts:
-            return RemovalAnswer(Status.FAILED, outcome.complaints[-1])
-        if not outcome.is_complete:
-            reason = outcome.worded_for(removal).reason
-            return RemovalAnswer(outcome.status, f"{describe(removal.entry)} cannot be replaced: {reason}")
-    return None

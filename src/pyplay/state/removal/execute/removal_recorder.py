@@ -13,7 +13,7 @@ from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Selection
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_scope
 from pyplay.state.removal.execute.outcomes import transaction_of
-from pyplay.state.removal.undo.run_undo import not_undone
+from pyplay.state.removal.undo.remaining_changes import not_undone
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence

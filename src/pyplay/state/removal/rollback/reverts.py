@@ -33,10 +33,10 @@ from pyplay.state.recording.worker.protection import RULE, check_removals
 from pyplay.state.removal.common.batches import Schedule, current_schedule
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.notified_handlers import with_handlers
 from pyplay.state.removal.execute.outcomes import without_claims
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
-from pyplay.state.removal.execute.removal_handlers import with_handlers
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.remaining_files import notes_on, remaining_files
 from pyplay.state.removal.rollback import remainder
@@ -44,7 +44,7 @@ from pyplay.state.removal.rollback.access_warnings import access_warnings, by_ho
 from pyplay.state.removal.rollback.newer_runs import NewerRuns
 from pyplay.state.removal.rollback.revision_plan import RevisionActions, RevisionPlan
 from pyplay.state.removal.rollback.slots import Slot, slots_of
-from pyplay.state.removal.undo.run_undo import has_reported_change
+from pyplay.state.removal.undo.run_actions import has_reported_change
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -20,7 +20,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.state.plan.model.removals import Disposition, by_machine
 from pyplay.state.recording.worker.holding import at_and_above, file_of
 from pyplay.state.removal.common.order import RemovalOrder
-from pyplay.state.removal.execute.removal_handlers import read_by_handlers
+from pyplay.state.removal.execute.notified_handlers import read_by_handlers
 from pyplay.state.removal.rolling_prune import IN_USE_UNTIL_RESTART
 
 if TYPE_CHECKING:

@@ -3,7 +3,7 @@
 Suppose that an apply has unpacked a new release over the old one, set a line in its `app.conf` again, and written
 `/etc/motd`:
 
-1. `run_undo` reads the three changes from the ledger, and makes a removal for each that restores what was there before.
+1. `run_undo` reads the three changes from the ledger. `resource_undo` makes a removal that reverts each one.
 2. `trees` finds that the archive had overwritten `app.conf`. What the ledger has saved of the line is only a default.
 3. So the rules in `undo_blockers` keep the line and the archive, each with a reason. What those need stays, too.
 4. `pyplay undo` probes the rest on the host. If somebody has edited `/etc/motd` since, a further rule keeps that.

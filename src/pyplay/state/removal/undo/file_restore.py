@@ -13,7 +13,8 @@ from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.edit.editing import matches_pattern
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals
-from pyplay.state.removal.undo.run_undo import RunUndo, changes_among
+from pyplay.state.removal.undo.resource_undo import changes_among
+from pyplay.state.removal.undo.run_undo import RunUndo
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

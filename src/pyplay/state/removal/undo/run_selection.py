@@ -18,7 +18,7 @@ from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
 from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
-from pyplay.state.removal.undo.run_undo import changes_among
+from pyplay.state.removal.undo.resource_undo import changes_among
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence

@@ -4,55 +4,40 @@ The ledger has each change of a run, with the state before it. What the run crea
 removed or pruned is restored. If the run has only found a resource as declared, its claim is dropped, since the
 resource may have come with one of the changes.
 
-The rules in `undo_blockers` say which changes stay. The run's actions, such as `command` tasks, cannot be undone, and
-are listed. `RunUndo.entry_after_undo` says what each ledger entry becomes afterwards.
+`resource_undo` makes the removal of each resource, and the rules in `undo_blockers` say which changes stay. The tasks
+in `run_actions`, such as commands, cannot be undone, and are listed. `RunUndo.entry_after_undo` says what each ledger
+entry becomes afterwards.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
 
 from __future__ import annotations
 
-import json
 from collections import defaultdict
 from itertools import dropwhile
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Observation, Ownership
-from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change
-from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.removals import Disposition, Removal
-from pyplay.state.removal.common.dispositions import (
-    Rules,
-    keep_needed,
-    keeps_change,
-    keeps_its_dependencies,
-    own_disposition,
-)
-from pyplay.state.removal.common.needs import needs_of
+from pyplay.state.removal.common.dispositions import Rules, keep_needed, keeps_its_dependencies, own_disposition
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.retention import attached_to
 from pyplay.state.removal.common.services import new_service_state
-from pyplay.state.removal.common.undo_data import undo_data_of
 from pyplay.state.removal.undo.former_claims import FormerClaims
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals, listing, task_of
+from pyplay.state.removal.undo.remaining_changes import lost_paths, without_losses_in_checkouts
+from pyplay.state.removal.undo.resource_undo import as_shown, changes_among, restoring_removal
+from pyplay.state.removal.undo.run_actions import RunActions
 from pyplay.state.removal.undo.trees import (
     overwritten_settings,
     with_states_before_recurse,
     without_partly_restored_archives,
     without_states_from_clones,
 )
-from pyplay.state.removal.undo.undo_blockers import (
-    AFTER_PROBE,
-    BEFORE_PROBE,
-    HOST_ANSWERS,
-    RunFacts,
-    is_by_product,
-    kept_by,
-)
+from pyplay.state.removal.undo.undo_blockers import AFTER_PROBE, BEFORE_PROBE, HOST_ANSWERS, RunFacts, kept_by
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -64,7 +49,7 @@ if TYPE_CHECKING:
 class RunUndo:
     """Plans how to undo the changes of one run: `decide` proposes the removals, and `after_probe` corrects them.
 
-    The attribute `scopes` holds the changes by scope, and then by resource.
+    The attribute `scopes` holds the changes by scope, and then by resource. `actions` has the run's actions.
     """
 
     is_whole_run = True  # false in `FileRestore`, which restores only the observed files of some tasks
@@ -73,7 +58,6 @@ class RunUndo:
         self._ledger = ledger
         self._run = run
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
-        self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
         self._former = FormerClaims(run)
         # The files that changed while tasks ran, by scope and task, and those of them that this undo restores.
         self._observed: defaultdict[tuple[str, ...], list[ChangeRecord]] = defaultdict(list)
@@ -91,16 +75,17 @@ class RunUndo:
         changes = with_states_before_recurse(ledger, changes)
         changes = without_states_from_clones(ledger, changes)
         self._facts = RunFacts(ledger=ledger, name=run, overwritten=dict(overwritten_settings(ledger, changes)))
+        self.actions = RunActions(self._facts)
         for record in changes:
             key = record.entry.key
             in_scope = self.scopes[key.scope]
             if key.kind == ACTION:
-                self._add_action(record.entry, in_scope)
+                self.actions.add(record.entry, in_scope)
             else:
                 in_scope[key].append(record)
                 self._note_change(record)
                 if key.kind == "service" and _has_started_again(in_scope[key]):
-                    self._add_restart(key.scope, _claim_of(record))
+                    self.actions.add_restart(key.scope, _claim_of(record))
         self._add_actions_for_files()
 
     def _add_actions_for_files(self) -> None:
@@ -111,7 +96,7 @@ class RunUndo:
             if task not in recorded and not claim.handler:
                 scope = task[0]
                 key = Key(scope, ACTION, short_name(claim.action))
-                self._add_action(LedgerEntry(key=key, claims=(claim,)), self.scopes[key.scope])
+                self.actions.add(LedgerEntry(key=key, claims=(claim,)), self.scopes[key.scope])
 
     def with_observed_files(self, removals: Iterable[Removal]) -> Iterator[Removal]:
         """Yield `removals`. For each task that is not undone, its first removal lists the task's observed files."""
@@ -143,41 +128,10 @@ class RunUndo:
         else:
             self._facts.pruned.discard(key)
 
-    def _add_restart(self, scope: str, claim: Claim) -> None:
-        """Note that the service of `claim` needs a restart after the undo, as if a task of the run had restarted it."""
-        key = Key(scope, ACTION, short_name(claim.action))
-        attributes = {"reported": True, "restarts": True}
-        self._add_action(LedgerEntry(key=key, attributes=attributes, claims=(claim,)), {})
-
-    def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
-        """Note `action`, and which of the `earlier` changes it may need: those at or below a path that it names.
-
-        For example, `command: register /etc/app.key` is not undone, so the key must stay. But a command that reports no
-        change may only test a file. Of the paths that it names, only the directories that this run has made then count.
-        """
-        removal = _removal_for_action(action)
-        tasks = self._actions[action.key.scope]
-        is_reported = has_reported_change(removal)
-        if is_reported or removal.claim.claimant not in tasks:  # keep one per task, preferably one with a change
-            tasks[removal.claim.claimant] = removal
-        is_command = traits_of(removal.claim.action).runs_command
-        if is_command and is_reported:
-            self._facts.before_command.update(earlier)
-        named = set(action.needs)  # the paths that its task names
-        if not named or not (is_reported or is_command):
-            return
-        if not is_reported:
-            named &= {key.id for key, records in earlier.items() if _has_made_directory(records[0])}
-            if not named:
-                return
-        for key in earlier:
-            if key.id in named or not named.isdisjoint(needs_of(key.id, ())):
-                self._facts.named_by_actions[key] = action
-
     def claims_in(self, scope: str) -> list[Claim]:
         """Return the claims of the tasks that have made the changes, or whose resources were removed."""
         claims = [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
-        return claims + [action.claim for action in self._actions[scope].values()]
+        return claims + [action.claim for action in self.actions.in_scope(scope)]
 
     def claims_of_changes(self) -> Iterator[Claim]:
         """Yield the claims of the changes that an undo could revert on a host. Actions have none."""
@@ -191,10 +145,6 @@ class RunUndo:
             return claims
         return [claim for removal in self._releases(scope, self._ledger.entries(scope)) for claim in removal.claims]
 
-    def actions_in(self, scope: str) -> list[Removal]:
-        """Return the actions of a scope, as removals that keep everything as it is."""
-        return list(self._actions[scope].values())
-
     def claims_before_commands(self) -> list[Claim]:
         """Return the claims of the changes that a task such as `command` or `shell` has followed."""
         return [_claim_of(change) for key in self._facts.before_command for change in self.scopes[key.scope][key]]
@@ -202,7 +152,7 @@ class RunUndo:
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
         """Return the due removals of a scope, in order. This may add a service's restart to the actions."""
         removals = {
-            key: self._removal(entries.get(key), records, rules, with_data=with_data)
+            key: restoring_removal(self._ledger, self._run, entries.get(key), records, rules, with_data=with_data)
             for key, records in self.scopes[scope].items()
             if self._is_due(entries.get(key), records)
         }
@@ -240,7 +190,7 @@ class RunUndo:
         up_to_last_file = dropwhile(lambda each: not _changes_file(each), reversed(ordered))
         for removal in up_to_last_file:
             if new_service_state(removal) == "started":
-                self._add_restart(scope, removal.claim)
+                self.actions.add_restart(scope, removal.claim)
 
     def _files_of_described_modules(self, removals: Mapping[Key, Removal]) -> dict[Key, Removal]:
         """Return removals that restore the observed files of the third-party modules among `removals`.
@@ -295,106 +245,26 @@ class RunUndo:
         is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
         return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
-    def _removal(
-        self, current: LedgerEntry | None, records: list[ChangeRecord], rules: Rules, *, with_data: bool
-    ) -> Removal:
-        """Return the removal that restores one resource to its state before the first change in `records`."""
-        if records[-1].is_removal and (current is None or current.run <= self._run):
-            # A prune or destroy has saved what the host had at that time, so no earlier undo data is needed.
-            current = replace(records[-1].previous or records[-1].entry, run=self._run, kept="")
-        current = current or records[-1].entry
-        changes = changes_among(records)
-        if not changes:  # the run has only dropped claims, which are restored without a call to the host
-            return Removal(
-                entry=current, claims=current.claims, disposition=Disposition.RELEASE, gone=True, returns=True
-            )
-        first = changes[0]
-        last = changes[-1]
-        was_created = first.before is None
-        # Decide as if this run were the only one that had ever touched the resource.
-        ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
-        entry = replace(current, ownership=ownership, original=first.before, attributes=self._state_after(last))
-        claims = (*first.entry.claims, *current.claims)
-        removal = own_disposition(entry, claims, rules, with_data=with_data, undone=current)
-        undo_data_digests = tuple(record.kept for record in records if record.kept)
-        returns = not was_created and (last.is_removal or entry.attributes is None)
-        was_file = "content" in (first.before or ()) and entry.key.kind == "path"
-        found = first.before if was_file else None
-        removal = replace(removal, found=found, kept=undo_data_digests, returns=returns, remains=False)
-        if not removal.sealed:  # `sealed`: what would revert it is encrypted with another key
-            removal = self._with_saved_data(removal)
-        if was_created and entry.attributes is None:  # the run has removed it again
-            return replace(removal, disposition=Disposition.RELEASE)
-        return removal
-
-    def _state_after(self, change: ChangeRecord) -> Attributes | None:
-        """Return how `change` has left its resource.
-
-        If somebody has run `chown` and no task manages the owner, the entry still has the old owner. So an attribute
-        that the change has not altered is taken from what its task found on the host.
-        """
-        recorded = change.entry.attributes
-        found = change.before
-        if change.is_removal or recorded is None or found is None:
-            return recorded
-        # The undo data names the attributes that the change has altered. If it does not, all of them count as altered.
-        altered = json.loads(self._ledger.content(change.kept) or "{}").get("altered", recorded)
-        names = {"owner", "group", "mode"} if change.entry.key.kind == "path" else set(found)
-        untouched = names.intersection(found, recorded).difference(altered)
-        return {**recorded, **{name: found[name] for name in untouched}}
-
-    def _with_saved_data(self, removal: Removal) -> Removal:
-        """Return `removal`, extended to restore what only the run's undo data has.
-
-        - The attributes in `kind.saved`, such as a password, of which the ledger's entry has only a digest.
-        - The lines that a third-party module has edited in a file. The undo data then has the key "file".
-        - A resource that the run has deleted (`removal.returns`).
-        """
-        rule = removal.rule
-        kind = kind_of(removal.key.kind)
-        former = removal.entry.original
-        undo_data = undo_data_of(self._ledger, removal)
-        if kind.saved and not isinstance(rule.restore, bool):  # `restore` lists the attributes that a module restores
-            removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
-        if "file" in undo_data and not removal.has_destroy_false:
-            removal = replace(removal, rule=UndoRule(remove=True, restore=True))  # by pyplay's code, not the module's
-        elif not removal.returns:  # what `own_disposition` has decided stands
-            return removal
-        disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
-        return replace(removal, disposition=disposition, former=former, reason="")
-
     def after_probe(
         self, probed: Iterable[Removal], read: Callable[[Mapping[Key, Claim]], Mapping[Key, Attributes | None]]
     ) -> list[Removal]:
         """Return the `probed` removals as they are shown and carried out. `read` reads resources on their hosts."""
-        removals = {removal.key: self._as_shown(removal) for removal in probed}
+        removals = {removal.key: as_shown(self._ledger, removal) for removal in probed}
         for file, resource in self._restored_files.items():
             if file in removals and (removals[file].changes or removals[file].gone):  # that undoes the resource
                 removals[resource] = replace(removals[resource], disposition=Disposition.RELEASE, reason="", gone=True)
         removals |= kept_by(HOST_ANSWERS, removals, self._facts)
-        removals = {removal.key: removal for removal in _without_losses_in_checkouts([*removals.values()])}
+        removals = {removal.key: removal for removal in without_losses_in_checkouts([*removals.values()])}
         # If the run copied a file on the host and then ran a command, the original may be gone by now. Read each
         # original, so that the rule `last_copy` can keep a copy that is the only one left.
         copies = (each for key, each in removals.items() if each.changes and key in self._facts.before_command)
         sources = {source: each.claim for each in copies if (source := self._facts.source_of(each))}
         found = _read_through_links(read, sources, avoided=removals)
-        facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]), sources=found)
+        facts = replace(self._facts, lost_paths=lost_paths([*removals.values()]), sources=found)
         kept = kept_by(AFTER_PROBE, removals, facts)
         removals |= kept
         keep_needed(removals, [removal.entry for removal in kept.values()])
         return list(without_partly_restored_archives([*removals.values()]))
-
-    def _as_shown(self, removal: Removal) -> Removal:
-        """Return `removal` as the preview shows it. If its change has destroyed something, its reason says so."""
-        # `loss` warns that a removal cannot be undone. That holds for every removal of an undo, so omit the warning.
-        removal = replace(removal, loss="", remains=False)
-        if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so it is restored already
-            return replace(removal, disposition=Disposition.RELEASE)
-        had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
-        is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
-        if is_restored and (loss := undo_data_of(self._ledger, removal).get("loss")):
-            return replace(removal, reason=f"cannot be undone: {loss}", gone=False)
-        return removal
 
     def claims_before(self, removal: Removal) -> Sequence[Claim]:
         """Return the claims that the resource of `removal` had before the run."""
@@ -430,41 +300,6 @@ class RunUndo:
         return self._former.restored(before)
 
 
-def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `probed`, without reasons that no longer matter because the checkout around a path is removed anyway."""
-    going = {each.key for each in probed if each.key.kind == "checkout" and each.disposition is Disposition.REMOVE}
-    for removal in probed:
-        above = needs_of(removal.key.id, ()) if going and _restores(removal) else ()
-        if removal.gone and removal.key._replace(kind="checkout") in going:  # the checkout's own directory
-            yield replace(removal, disposition=Disposition.RELEASE)
-        elif any(Key(removal.key.scope, *need) in going for need in above):  # a restored path in the checkout
-            yield replace(removal, reason="")
-        else:
-            yield removal
-
-
-def _lost_paths(removals: Sequence[Removal]) -> dict[str, set[str]]:
-    """Return, by scope, the files and links whose former state `removals` do not restore."""
-    lost: defaultdict[str, set[str]] = defaultdict(set)
-    for entry in (removal.entry for removal in not_undone(removals)):
-        if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
-            lost[entry.key.scope].add(entry.key.identity)
-    return lost
-
-
-def _removal_for_action(action: LedgerEntry) -> Removal:
-    """Return the removal that names `action`, and says why it is not undone."""
-    removal = Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP)
-    if not has_reported_change(removal):
-        return replace(removal, reason="any other changes that this task made are not undone")
-    if (action.attributes or {}).get("restarts"):
-        reason = "the service still runs with the changes that were undone; restart it"
-    else:
-        reason = "cannot be undone: pyplay does not know what the task changed"
-    notified = f"; the task notified {', '.join(removal.claim.notify)}" if removal.claim.notify else ""
-    return replace(removal, reason=reason + notified)
-
-
 def _has_started_again(records: Sequence[ChangeRecord]) -> bool:
     """Whether the last of `records` starts a service that was running before the first."""
     states = (records[0].before, records[-1].before, records[-1].entry.attributes)
@@ -473,15 +308,6 @@ def _has_started_again(records: Sequence[ChangeRecord]) -> bool:
 
 def _changes_file(removal: Removal) -> bool:
     return removal.changes and removal.key.identity.startswith("/")
-
-
-def _has_made_directory(record: ChangeRecord) -> bool:
-    return record.before is None and (record.entry.attributes or {}).get("type") == "directory"
-
-
-def changes_among(records: Iterable[ChangeRecord]) -> list[ChangeRecord]:
-    """Return the `records` that are about a host, without those that only confirm a removal."""
-    return [record for record in records if record.change is not Change.NONE]
 
 
 def _version_of(entry: LedgerEntry) -> tuple[object, ...]:
@@ -507,32 +333,3 @@ def _read_through_links(
     if unread := {target: paths[key] for key, target in targets.items() if target not in visited}:
         states |= _read_through_links(read, unread, visited)
     return states | {key: states.get(target) for key, target in targets.items() if target not in avoided}
-
-
-def has_reported_change(action: Removal) -> bool:
-    """Whether the task of `action` has said that it has changed something."""
-    return bool((action.entry.attributes or {}).get("reported"))
-
-
-def not_undone(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the changes that an undo does not revert, or reverts only in part.
-
-    A task that has reported no change is never listed. By-products, such as a package's dependency, are listed only
-    together with something else: by themselves, they do not make an undo incomplete.
-    """
-    kept = [each for each in filter(keeps_change, removals) if not each.is_action or has_reported_change(each)]
-    partly_restored = [each for each in removals if each.reason and (_restores(each) or _stays_in_effect(each))]
-    has_kept_more_than_by_products = any(each.returns or not is_by_product(each) for each in kept)
-    if partly_restored or has_kept_more_than_by_products:
-        return kept + partly_restored
-    return []
-
-
-def _restores(removal: Removal) -> bool:
-    """Whether `removal` restores its resource, or the file of which that is a part."""
-    return removal.disposition is Disposition.RESTORE or (removal.changes and kind_of(removal.key.kind).is_part)
-
-
-def _stays_in_effect(removal: Removal) -> bool:
-    """Whether `removal` deletes a file whose effect may last, such as a running service. Its `reason` then says so."""
-    return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and not removal.probe.contents
