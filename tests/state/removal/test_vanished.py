@@ -187,6 +187,15 @@ def test_whatever_is_not_known_to_be_configuration_is_state(pyplay):
     check(judged(pyplay, "-ia,", "-e{'on': false}"), expected | {"guarded": "`found` depends on"})
 
 
+@pytest.mark.parametrize("flag", ["flag", "flag[1]"])
+def test_a_file_that_a_task_writes_is_state_whatever_its_name(pyplay, flag):
+    reads = copy("once", loop=f"{{{{ query('file', 't/{flag}') | intersect(['first']) }}}}")
+    write(pyplay, {"tasks": [reads, copy(flag)]})
+    pyplay.write({f"t/{flag}": "first"})
+    apply(pyplay, "-ia,")
+    check(judged(pyplay, "-ia,"), {"once": "a task writes"})
+
+
 def test_a_plugin_that_names_the_resources_does_not_keep_a_dropped_item(pyplay):
     pyplay.write({"filter_plugins/own.py": PLUGIN})
     pyplay.environ["ENDING"] = ""

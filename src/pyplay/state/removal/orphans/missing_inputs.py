@@ -236,7 +236,8 @@ class InputComparison:
             return ""
         if read.name.startswith(("/", "~")) and not read.name.startswith(self._own_directories):
             return f"{read.name} is outside the project, and may depend on the host's state"
-        if read.source and matching(self._managed_paths, os.path.normpath(read.source)):
+        pattern = read.source if read.kind == read_log.FILES else glob.escape(read.source)
+        if pattern and matching(self._managed_paths, os.path.normpath(pattern)):
             return f"a task writes {read.name}, so the file depends on the host's state"
         return ""
 
