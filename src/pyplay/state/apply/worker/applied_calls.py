@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.state.apply.worker.intents import IntentWriter
+from pyplay.state.apply.worker.intents import ItemIntents
 from pyplay.state.apply.worker.observations import may_write_anywhere, planned_contents_of
 from pyplay.state.apply.worker.rechecks import Recheck
 from pyplay.state.apply.worker.task_checks import CAUSED_BY_PLAYBOOK, TaskChecks, contradiction
@@ -53,7 +53,7 @@ class AppliedCalls:
         self._checks = checks
         self._approvals = checks.approvals
         self._apply_options = checks.options
-        self._intents = IntentWriter(recorder)  # tells the ledger of a change beforehand, in case of a crash
+        self._intents = ItemIntents(recorder)  # tells the ledger of a change beforehand, in case of a crash
         self.step: Step | None = None
         self.settled = True
         self.may_be_changed_by_playbook = False

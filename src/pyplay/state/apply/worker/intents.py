@@ -3,13 +3,13 @@
 If the controller crashes just after a host has created a user, no result tells the ledger of that user. The next run
 finds the open intent, and asks the host what has happened. So an intent must be on disk before its call is sent.
 If a resource matches an intent, the next run takes it to be made by pyplay. So a call that is never sent must have no
-intent.
+intent. The exception is an item with many calls, such as the copy of a tree, where one write announces several.
 
 The intents for planned changes are taken from the plan. Any other call is first run in check mode, to learn what it
 will change.
 
 With look-ahead, a call is sent before the host's earlier tasks have ended, and may never run. That is
-allowed only where the host will show afterwards whether it was, as with a file that gets a known, new content.
+allowed only where the host will show afterwards whether it ran, as with a file that gets a known, new content.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ _CALLS_PER_WRITE = 32  # the files of a tree whose intents share one wait for th
 _NO_CONTENT = text_digest("")
 
 
-class IntentWriter:
+class ItemIntents:
     """Writes the intents of the item of `recorder`. Without a ledger, it does nothing."""
 
     def __init__(self, recorder: ItemRecorder) -> None:
