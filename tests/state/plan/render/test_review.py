@@ -238,6 +238,16 @@ def test_what_only_seems_harmless_is_not_trusted(pyplay):
 
 
 @pytest.mark.long
+def test_a_new_file_that_is_listed_beside_folded_ones_keeps_its_diff(pyplay):
+    files = {f"tree/www/{number}": f"page {number}\n" for number in range(12)}
+    files |= {"tree/etc/sudoers.d/bob": "bob ALL=(ALL) ALL\n", "tree/.ssh/authorized_keys": "ssh-ed25519 AAAA bob\n"}
+    write_play(pyplay, ["{copy: {src: tree/, dest: '{{ d }}/'}}"], **files)
+    text = pyplay("plan", *WORDS).out
+    assert "12 similar" in text
+    assert [line in text for line in ("+bob ALL=(ALL) ALL", "+ssh-ed25519 AAAA bob", "+page")] == [True, True, False]
+
+
+@pytest.mark.long
 def test_similar_files_fold_and_different_ones_do_not(pyplay):
     files = {f"tree/{kind}{number}": f"{kind} {number}\n" for kind in ("new", "edit") for number in range(12)}
     files |= {f"d/edit{number}": f"was {number}\n" for number in range(12)}

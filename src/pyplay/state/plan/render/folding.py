@@ -9,6 +9,7 @@ the same diff and arguments. Removals are never collapsed. The input and the out
 from __future__ import annotations
 
 import json
+import posixpath
 import re
 from collections import defaultdict
 from functools import reduce
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
 
 _MAX_LISTED = 10
 _FILE_HEADER = re.compile(r"^(?=--- before.*\n\+\+\+ after)", re.MULTILINE)
-_NEW_FILE = re.compile(r"--- before\n")
+_NEW_FILE = re.compile(r"--- before\n(?P<source>.*)")  # the second line of the header names the file's source
 
 
 class _SplitStep(NamedTuple):
@@ -111,8 +112,11 @@ def _collapse(split: _SplitStep, large_sets: Mapping[str, Sequence[ResourceDocum
     if not resources:
         return None
     has_new_files = any(resource["change"] == "create" for resource in collapsed)
+    # A new file's diff does not name the destination. But a copied tree keeps its file names.
+    listed_names = {posixpath.basename(resource["id"]) for resource in resources}
     for text in split.diffs.get("", ()):
-        if not (has_new_files and _NEW_FILE.match(text)):
+        header = _NEW_FILE.match(text)
+        if not (has_new_files and header) or posixpath.basename(header["source"]) in listed_names:
             diffs.append(text)
     arguments = {} if has_new_files else split.step.get("arguments", {})  # each has its own source
     return {**split.step, "resources": resources, "arguments": arguments, "diff": "".join(diffs)}
