@@ -125,7 +125,7 @@ def pytest_terminal_summary(terminalreporter, config: pytest.Config):
             f"{'Sweeps' if config.getoption('whole') else 'Tables'} were sampled with --sample={commits}"
         )
         if not has_baseline(config.rootpath):
-            terminalreporter.write_line("Git lacks the last release, so new cases were sampled like the others.")
+            terminalreporter.write_line("Git lacks the baseline, so new cases were sampled like the others.")
     if skipped := terminalreporter.stats.get("skipped"):
         terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))
     if seeds.is_time_up():

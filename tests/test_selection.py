@@ -10,6 +10,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+from baseline import baseline_commit, has_baseline, last_release
 from selection import COMMITS_PER_TURN, function_of, is_due
 
 HERE = Path(__file__).parent
@@ -21,6 +22,15 @@ def test_each_case_has_its_turn_however_many_commits_land_at_once(landing, step)
     turns = {commits // COMMITS_PER_TURN for commits in range(1000, 1000 + step * COMMITS_PER_TURN, landing)}
     for number in range(100):
         assert sum(is_due(f"{number:x}", step, turn) for turn in turns) == 1
+
+
+def test_the_baseline_is_not_older_than_the_last_release():
+    root = HERE.parent
+    if not has_baseline(root):
+        pytest.skip("git lacks the baseline")
+    subprocess.run(
+        ["git", "merge-base", "--is-ancestor", last_release(root), baseline_commit(root)], cwd=root, check=True
+    )
 
 
 TESTS = """
@@ -46,7 +56,7 @@ def test_another(row): pass
 """
 
 
-def release(directory, files):
+def commit_baseline(directory, files):
     git = f"git init -q && git add {files} && git -c user.name=a -c user.email=a@b commit -qm a && git tag v1"
     subprocess.run(git, shell=True, cwd=directory, env={"PATH": os.environ["PATH"]}, check=True)
 
@@ -61,7 +71,8 @@ def suite(tmp_path):
     support.mkdir()
     for name in "selection.py", "case_digests.py", "baseline.py":
         shutil.copy(HERE / "support" / name, support)
-    (tmp_path / "CHANGELOG.md").write_text("## 1.0 (today, commit v1)\n")
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "tests/baseline.txt").write_text("v1\n")
 
     def run(*words, **variables):
         argv = [sys.executable, "-m", "pytest", "-q", f"--passed={passed}", "test_x.py", *words]
@@ -76,7 +87,7 @@ def suite(tmp_path):
 @pytest.mark.long
 @pytest.mark.needs("git")
 def test_a_run_is_complete_once_every_function_that_is_not_heavy_has_passed(suite, tmp_path):
-    release(tmp_path, "pyproject.toml")  # so all cases are new
+    commit_baseline(tmp_path, "pyproject.toml")  # so all cases are new
     _, passed = suite("--sample=7", "-m", "not long")
     assert len(passed) == 42
     done, _ = suite("--complete")
@@ -145,15 +156,15 @@ def test_code(row): pass
 
 @pytest.mark.long
 @pytest.mark.needs("git")
-def test_new_and_changed_cases_run_until_they_are_released(suite, tmp_path):
+def test_new_and_changed_cases_run_until_the_baseline_has_them(suite, tmp_path):
     tests, data = tmp_path / "tests/test_y.py", tmp_path / "tests/data"
-    data.mkdir(parents=True)
+    data.mkdir()
     tests.write_text(TABLES)
     for number in range(9):
         (data / f"d{number}.yml").write_text("old")
-    assert "Git lacks the last release" in suite("--sample=0", tests)[0].stdout
+    assert "Git lacks the baseline" in suite("--sample=0", tests)[0].stdout
     (tmp_path / "passed").write_text("")
-    release(tmp_path, "tests pyproject.toml")
+    commit_baseline(tmp_path, "tests pyproject.toml")
 
     def sample():
         done, _ = suite("--sample=0", "--collect-only", tests)

@@ -1,4 +1,4 @@
-"""The cases of the last release, which are collected from git. A case that is not among them is new or changed."""
+"""The cases of the baseline, a commit that has passed CI. A case that is not among them is new or changed."""
 
 from __future__ import annotations
 
@@ -21,16 +21,20 @@ def last_release(root):
     return re.findall(r"^## .*, commit (\w+)\)$", changelog, re.MULTILINE)[0]
 
 
+def baseline_commit(root):
+    return (root / "tests/baseline.txt").read_text(encoding="utf-8").strip()
+
+
 def has_baseline(root):
-    """Whether git has the last release. A shallow clone or an unpacked archive does not."""
-    command = f"git cat-file -e {last_release(root)}"
+    """Whether git has the baseline. A shallow clone or an unpacked archive does not."""
+    command = f"git cat-file -e {baseline_commit(root)}"
     return subprocess.run(command, shell=True, cwd=root, capture_output=True, check=False).returncode == 0
 
 
-def released_cases(root, files):
-    """Return the digests of the cases that the test `files` had in the last release, in any directory."""
+def baseline_cases(root, files):
+    """Return the digests of the cases that the test `files` had in the baseline, in any directory."""
     names = sorted({file.name for file in files})
-    commit = last_release(root)
+    commit = baseline_commit(root)
     # Tables depend on the Python, and on the programs that `.ci/setup` provides.
     provided = sorted(name for name in os.environ if name.startswith("PYPLAY_"))
     recipe = [names, sys.executable, provided, Path(__file__).with_name("case_digests.py").read_bytes()]
@@ -71,5 +75,7 @@ class _Collector:
 
 
 if __name__ == "__main__":
-    del sys.modules["case_digests"]  # the release's tests import their own
-    pytest.main(["--collect-only", "-qq", *sys.argv[2:]], plugins=[_Collector(Path(sys.argv[1]))])
+    del sys.modules["case_digests"]  # the baseline's tests import their own
+    # Rewriting assertions and scanning the source for Hypothesis would take most of the time.
+    options = ["--collect-only", "-qq", "--assert=plain", "-p", "no:hypothesispytest"]
+    pytest.main([*options, *sys.argv[2:]], plugins=[_Collector(Path(sys.argv[1]))])

@@ -1,6 +1,6 @@
 """Which tests a run takes, by their markers alone. Every function runs; a table whose cases are costly is sampled.
 
-A sample has every case that is new or changed since the last release, and those of the others whose turn it is.
+A sample has every case that is new or changed since the baseline, and those of the others whose turn it is.
 """
 
 from __future__ import annotations
@@ -8,7 +8,7 @@ from __future__ import annotations
 import hashlib
 from collections import Counter, defaultdict
 
-from baseline import has_baseline, released_cases
+from baseline import baseline_cases, has_baseline
 from case_digests import digest_of_values
 
 COSTLY = ("long", "lab", "parity")
@@ -53,19 +53,19 @@ def is_sampled(table):
 
 
 def is_due(digest, step, turn):
-    """Whether a released case runs in this turn. It does once in `step` turns, whatever happens to the other cases."""
+    """Whether an old case runs in this turn. It does once in `step` turns, whatever happens to the other cases."""
     return (int(digest, 16) + turn) % step == 0
 
 
-def _sample(table, turn, released):
+def _sample(table, turn, old):
     """Return the cases that are new, changed or due. If there is none, the cases take turns at being the only one.
 
-    If the `released` cases are unknown, none counts as new.
+    If the `old` cases are unknown, none counts as new.
     """
     chosen = []
     for item in table:
         digest = digest_of_values(item)
-        if (released is not None and digest not in released) or is_due(digest, _step(item), turn):
+        if (old is not None and digest not in old) or is_due(digest, _step(item), turn):
             chosen.append(item)
     return chosen or [table[turn % len(table)]]
 
@@ -76,10 +76,10 @@ def sampled(items, commits, root, *, whole=False):
     With `whole`, only the sweeps are sampled, and the heavy tests run too.
     """
     files = {table[0].path for table in tables(items) if is_sampled(table)}
-    released = released_cases(root, files) if files and has_baseline(root) else None
+    old = baseline_cases(root, files) if files and has_baseline(root) else None
     chosen = set()
     for table in tables(items):
-        chosen.update(_sample(table, commits // COMMITS_PER_TURN, released) if is_sampled(table) else table)
+        chosen.update(_sample(table, commits // COMMITS_PER_TURN, old) if is_sampled(table) else table)
     return [item for item in items if item in chosen or (whole and not item.get_closest_marker("sweep"))]
 
 
