@@ -45,7 +45,8 @@ def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
                 (root / name / ("f" if how == "edit" else "g")).write_text("theirs")
         before = set(root.rglob("*"))
         theirs = {p for p in before if p not in ours or p.is_symlink() or (p.is_file() and p.read_text() == "theirs")}
-        items = [{"kind": "path", "id": str(p), "applied": ours[p], "former": None, "kept": {}} for p in ours]
+        kept = {"written": FILE["content"]}
+        items = [{"kind": "path", "id": str(p), "applied": ours[p], "former": None, "kept": kept} for p in ours]
 
         predicted = statuses(items, check=True)
         assert set(root.rglob("*")) == before

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 from dataclasses import dataclass
 from textwrap import dedent
 from typing import TYPE_CHECKING
@@ -13,6 +14,9 @@ from pyplay.cli.commands.links import make_links
 
 if TYPE_CHECKING:
     from pathlib import Path
+
+LOCAL_HOSTS = f"[all:vars]\nansible_connection=local\nansible_python_interpreter='{sys.executable}'\n"
+"""The end of an inventory whose hosts are this machine. With pyplay's own Python, they need not compile the modules."""
 
 
 @dataclass(frozen=True)

@@ -2,7 +2,7 @@
 
 import json
 
-from command_line import CommandLine
+from command_line import LOCAL_HOSTS, CommandLine
 
 SITE = """
     - hosts: all
@@ -35,7 +35,7 @@ class Site:
         (directory / "project").mkdir()
         self.run = CommandLine(directory / "project")
         self.run.environ["HOME"] = str(directory)
-        hosts = f"a\nb\nc\n[all:vars]\nansible_connection=local\ntop={self.top}\n"
+        hosts = f"a\nb\nc\n{LOCAL_HOSTS}top={self.top}\n"
         self.run.write({"ansible.cfg": "[defaults]\ninventory = hosts\n", "hosts": hosts, "site.yml": SITE})
 
     def apply(self, text, *options, more="", code=0, **environ):

@@ -4,6 +4,7 @@ import json
 import shutil
 
 import pytest
+from command_line import LOCAL_HOSTS
 
 pytestmark = pytest.mark.long
 
@@ -18,7 +19,7 @@ SITE = """
 
 @pytest.fixture
 def site(pyplay):
-    hosts = "a ansible_connection=local\nb ansible_connection=local\n"
+    hosts = f"a\nb\n{LOCAL_HOSTS}"
     pyplay.write({"ansible.cfg": "[defaults]\ninventory = inventory\n", "inventory/hosts": hosts})
     pyplay.write({"site.yml": SITE, "other.yml": SITE})
     assert pyplay("apply", "site.yml", "--auto-approve", "-e", "release=1").code == 0
@@ -56,7 +57,7 @@ TIMES = {
 }
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("time", TIMES)
 def test_the_time_is_no_input(site, time):
     stamp = {"set_fact": {"stamp": "{{ now().isoformat() }}"}}
@@ -100,7 +101,7 @@ SOURCES = {
 }
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("source", SOURCES)
 def test_each_kind_of_input_makes_a_plan_stale(site, source):
     expression, path, text = SOURCES[source]

@@ -6,10 +6,11 @@ import json
 
 import pytest
 import yaml
+from command_line import LOCAL_HOSTS
 
 pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
 
-HOSTS = "[web]\nweb1\nweb2\nweb3\n[lb]\nlb1\n[all:vars]\nansible_connection=local\n"
+HOSTS = f"[web]\nweb1\nweb2\nweb3\n[lb]\nlb1\n{LOCAL_HOSTS}"
 OWN = "{{ playbook_dir }}/{{ inventory_hostname }}.conf"
 CONF = {"name": "Conf", "copy": {"dest": OWN, "content": "{{ ansible_play_hosts | join(',') }}"}}
 

@@ -27,12 +27,13 @@ def relay():
 @pytest.fixture
 def trips(pyplay, relay):
     """Run a command and return its round trips. Each worker makes some, so the command gets at most two cores."""
-    cores = ",".join(map(str, sorted(os.sched_getaffinity(0))[:2]))
+    cores = sorted(os.sched_getaffinity(0))
+    limit = ["taskset", "-c", f"{cores[0]},{cores[1]}"] if len(cores) > 2 else []  # it prevents the fast start
 
     def count(*words, says):
         relay.trips.clear()
         environ = {**pyplay.environ, "PYPLAY_LEDGER_URL": relay.url}
-        done = run_command(["taskset", "-c", cores, *PYPLAY, *words], cwd=pyplay.root, env=environ)
+        done = run_command([*limit, *PYPLAY, *words], cwd=pyplay.root, env=environ)
         assert (done.returncode, says in done.stdout) == (0, True), done
         return len(relay.trips)
 

@@ -4,6 +4,7 @@ import json
 import re
 
 import pytest
+from command_line import LOCAL_HOSTS
 
 pytestmark = pytest.mark.long
 
@@ -19,7 +20,7 @@ UNDO = ("undo", "--auto-approve")
 
 @pytest.fixture
 def site(pyplay):
-    hosts = "a ansible_connection=local\nb ansible_connection=local\n"
+    hosts = f"a\nb\n{LOCAL_HOSTS}"
     settings = f"[defaults]\ninventory = hosts\n[pyplay]\nwatched_directories = {pyplay.root}/watched\n"
     pyplay.write({"ansible.cfg": settings, "hosts": hosts, "site.yml": SITE, "watched/cache": ""})
     apply(pyplay, "good")

@@ -9,6 +9,7 @@ from contextlib import closing
 from textwrap import dedent
 
 import pytest
+from command_line import LOCAL_HOSTS
 from random_projects.broken_runs import SCRIPTS
 
 pytestmark = pytest.mark.long
@@ -58,7 +59,7 @@ def without_extra(**changes):
 class Site:
     def __init__(self, pyplay):
         self.pyplay, self.root = pyplay, pyplay.root
-        inventory = "".join(f"{host} ansible_connection=local\n" for host in HOSTS)
+        inventory = "\n".join([*HOSTS, LOCAL_HOSTS])
         pyplay.write({"ansible.cfg": "[defaults]\ninventory = hosts\n", "hosts": inventory})
 
     def write(self, *plays):
@@ -129,7 +130,7 @@ def test_a_host_that_was_only_drained_returns_to_service(site):
     assert site.run(*DRAINING) == "out a, in a"
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("failing", "contents", "second"),
     [
@@ -511,7 +512,7 @@ def test_the_status_is_clean_after_a_killed_undo_is_repeated(site):
     assert [row["states"] for row in rows] == [["reverted"]] * 3
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("command", [UNDO, DRAINING, ("destroy", "site.yml", "--auto-approve")], ids=" ".join)
 def test_a_host_that_is_unreachable_at_the_preview_blocks_no_other(site, command):
     link = f"ansible_ssh_executable={site.root}/ssh ansible_python_interpreter={sys.executable}"
@@ -605,7 +606,7 @@ def start_with_login_file(site, handler):
     site.pyplay.write({"strict": ""})
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("command", "code", "contents"),
     [
@@ -626,7 +627,7 @@ def test_a_lockout_stops_the_batches_of_an_undo_or_prune(site, command, code, co
     assert site.contents("extra") == contents
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("command", [UNDO, (*UNDO, "--run-handlers"), DESTROY], ids=" ".join)
 def test_a_handler_that_fixes_the_login_runs_over_the_open_connection(site, command):
     start_with_login_file(site, {"command": "touch {{ playbook_dir }}/" + ME + ".fixed"})
