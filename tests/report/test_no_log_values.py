@@ -11,6 +11,8 @@ import pytest
 
 from pyplay.base.source.vault import VaultSecret, encrypt
 
+pytestmark = [pytest.mark.long, pytest.mark.sample(4)]
+
 TOKEN = "kestrel-5521-one"
 APPLY = ("apply", "site.yml", "--auto-approve")
 PRODUCE = {"command": "cat token", "register": "token", "no_log": True, "changed_when": False, "check_mode": False}

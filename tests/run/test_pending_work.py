@@ -100,7 +100,6 @@ def lines_of_tracking(pyplay, command, handlers):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("command", [("apply", "--auto-approve"), ("--run-pending-handlers",)])
 def test_the_cost_of_pending_handlers_is_linear(pyplay, command):
     counts = [lines_of_tracking(pyplay, command, handlers) for handlers in (10, 20, 30)]

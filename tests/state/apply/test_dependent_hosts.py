@@ -41,7 +41,7 @@ def test_a_stopped_host_keeps_its_facts(pyplay):
     assert read(pyplay, "lb.conf") == "threads 4\nserver web1\nserver web2\nserver web3\n"
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "reader",
     [
@@ -75,7 +75,7 @@ def test_an_undecided_task_does_not_get_a_shorter_list_of_hosts(pyplay):
     assert (applied.code, list(pyplay.root.glob("w/*.peers"))) == (6, []), applied
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("task", "template"),
     [
@@ -96,7 +96,7 @@ def test_the_known_text_of_a_file_is_shown_and_enforced(pyplay, task, template):
     assert (applied.code, read(pyplay, "lb.conf")) == (6, "old\n"), applied
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_a_stopped_host_runs_its_always_tasks_and_no_rescue(pyplay, strategy):
     look = {"stat": {"path": "{{ w }}/{{ me }}.lock"}, "register": "lock"}

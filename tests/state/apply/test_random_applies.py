@@ -73,7 +73,6 @@ def test_an_apply_that_reads_ahead_ends_as_a_run(pyplay, tmp_path_factory, seed)
         assert (applied, ran[0]) == (ran, 0), output
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("seed", seeds(range(12), fresh=40))
 def test_hosts_that_depend_on_each_other_fare_no_worse_than_in_a_run(pyplay, seed):
     """Between the plan and its apply, nothing happens, a file is edited, a host goes down, or a host returns."""

@@ -48,7 +48,7 @@ def new_tasks(pyplay):
     }
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(("kind", "serial"), [*((kind, 1) for kind in DRAINS), ("replace", 2)])
 def test_a_drain_and_its_reversal_are_counted(pyplay, kind, serial):
     apply(pyplay, *DRAINS[kind], serial)

@@ -6,6 +6,8 @@ import json
 
 import pytest
 
+pytestmark = pytest.mark.long
+
 MODULE = """#!/usr/bin/python3
 import os
 from ansible.module_utils.basic import AnsibleModule
