@@ -19,6 +19,7 @@ from pyplay.remote.bootstrap import BOOTSTRAP
 from pyplay.remote.module_utils.scratch import places_in
 from pyplay.transport.connection.base import DEFAULT_SHELL
 from pyplay.transport.connection.become.start import NotStarted, StartedProgram, start_program
+from pyplay.transport.connection.local import LocalConnection
 from pyplay.transport.connection.shells import command_line, with_arguments
 from pyplay.transport.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.transport.shipping.interpreter import (
@@ -365,6 +366,7 @@ class RunnerClient:
             compiled=compiled,
             rest=started.rest,
             limits=self._limits,
+            is_local=isinstance(self.connection, LocalConnection),
         )
 
 

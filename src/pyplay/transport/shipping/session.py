@@ -100,11 +100,12 @@ class RunnerSession:
         compiled: bool,
         rest: bytes,
         limits: SessionLimits = LIMITS,
+        is_local: bool = False,
     ) -> None:
         self._limits = limits
         self._process = process
         # A Runner for a single call has no `login` to watch.
-        self._encoder = CallEncoder(compiled=compiled, watches_login=bool(login))
+        self._encoder = CallEncoder(compiled=compiled, watches_login=bool(login), is_local=is_local)
         self.interpreter = interpreter
         self._host, self._address = host, address
         self._calls: dict[int, _Call] = {}
