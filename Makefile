@@ -11,10 +11,14 @@ ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
 OLD_ORACLE = .venvs/old-oracle
 OLD_ORACLE_BIN = $(or $(PYPLAY_OLD_ORACLE),$(CURDIR)/$(OLD_ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
-# The number of commits decides which cases of the large tables have their turn. With SAMPLE= all cases run, heavy ones too.
-SAMPLE ?= $(or $(shell git rev-list --count HEAD 2>/dev/null),0)
-SAMPLED = $(if $(SAMPLE),--sample=$(SAMPLE))
-HERE = not lab and not tools and not selinux
+# Which cases the targets that run pytest take: SUITE=gate, full, both, or any, which includes the sweeps.
+SUITE = gate
+SUITE_gate = not (full or heavy or sweep)
+SUITE_full = (full or heavy) and not sweep
+SUITE_both = not sweep
+SUITE_any = (sweep or not sweep)
+IN_SUITE = $(or $(SUITE_$(SUITE)),$(error SUITE must be gate, full, both or any))
+HERE = not lab and not tools and not selinux and $(IN_SUITE)
 # One worker more than cores, since many long tests wait.
 WORKERS = $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
 PARALLEL = -n $(WORKERS) --dist worksteal
@@ -22,7 +26,7 @@ PARALLEL = -n $(WORKERS) --dist worksteal
 unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: demo demo-cluster setup lint test test-long test-parity test-hosts test-modules module-reach inventory-reach
-.PHONY: test-release test-collections test-all search mutants agreed constraints coverage docs picture wheel clean
+.PHONY: test-release test-collections test-full search mutants agreed constraints coverage docs picture wheel clean
 .PHONY: bench bench-scaling bench-heavy bench-full bench-roles
 
 demo: $(VENV)/.installed
@@ -43,15 +47,15 @@ lint: $(VENV)/.installed-dev
 # For this and the other targets that run pytest, TESTS names some files or directories.
 test: WORKERS = auto
 test: $(VENV)/.installed-dev
-	@$(PYTEST) -q -m '$(HERE) and not parity and not long' $(SAMPLED) $(PARALLEL) $(TESTS)
+	@$(PYTEST) -q -m '$(HERE) and not parity and not long' $(PARALLEL) $(TESTS)
 
 # The tests that need one machine and no ansible-core.
 test-long: $(VENV)/.installed-dev
-	$(PYTEST) -q -m '$(HERE) and not parity' $(SAMPLED) $(PARALLEL) $(TESTS)
+	$(PYTEST) -q -m '$(HERE) and not parity' $(PARALLEL) $(TESTS)
 
 # Those, and the comparisons with ansible-core.
 test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed) $(if $(PYPLAY_OLD_ORACLE),,$(OLD_ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m '$(HERE)' $(SAMPLED) $(PARALLEL) $(TESTS)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m '$(HERE)' $(PARALLEL) $(TESTS)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
 # EDGES=1 adds null and empty options, delegation and drawn surroundings. WHERE=local or WHERE=lab leaves out the other cases.
@@ -84,7 +88,7 @@ test-collections: $(VENV)/.installed-dev
 
 # One test at a time, since some cut off or kill hosts that others need.
 test-hosts: $(VENV)/.installed-dev
-	LAB_DIR=$(LAB_DIR) FLEET=60 lab/with-hosts $(PYTEST) -q -m lab $(SAMPLED) $(TESTS)
+	LAB_DIR=$(LAB_DIR) FLEET=60 lab/with-hosts $(PYTEST) -q -m 'lab and $(IN_SUITE)' $(TESTS)
 
 # Pins what is not pinned yet. UPGRADE=--upgrade moves all pins to the newest releases. It needs uv.
 LOCK = uv pip compile --quiet --universal --python-version 3.15 --no-annotate --custom-compile-command 'make constraints' $(UPGRADE)
@@ -92,8 +96,8 @@ constraints:
 	$(LOCK) --all-extras pyproject.toml -o constraints.txt
 	printf '%s\n' ansible-lint molecule pytest-testinfra | $(LOCK) - -o tests/tools/requirements.txt
 
-test-all:
-	.ci/run test-all
+test-full:
+	.ci/run full
 
 # Fresh examples of the generated tests, chosen by SEED, and the sweeps. With MINUTES, as much as fits into that time.
 search:
@@ -103,14 +107,14 @@ search:
 agreed:
 	. .venvs/environment && LC_ALL=C sort -u -o tests/parity/agreed.txt tests/parity/agreed.txt "$$PYPLAY_AGREED"
 
-# COUNT small changes to the source, chosen by SEED, and those of them that no test notices. It needs .ci/setup.
+# COUNT small changes to the source, or to the directory SOURCE, chosen by SEED, and the test that notices each. It needs .ci/setup.
 mutants: $(VENV)/.installed-all
 	. .venvs/environment && .ci/throwaway $(BIN)/python tests/mutants/run.py --seed $(or $(SEED),1) --count $(or $(COUNT),200) \
-		$(if $(MINUTES),--minutes $(MINUTES)) -- -m '$(HERE)' $(SAMPLED) $(TESTS)
+		$(if $(SOURCE),--source $(SOURCE)) $(if $(MINUTES),--minutes $(MINUTES)) -- -m '$(HERE)' $(TESTS)
 
 coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage erase
-	$(BIN)/coverage run -m pytest -q -m '$(HERE) and not parity' $(SAMPLED) $(PARALLEL) $(TESTS)
+	$(BIN)/coverage run -m pytest -q -m '$(HERE) and not parity' $(PARALLEL) $(TESTS)
 	$(BIN)/coverage combine -q
 	$(BIN)/coverage html -q
 	$(BIN)/coverage report --format=total

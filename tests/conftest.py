@@ -15,7 +15,6 @@ import pytest
 import seeds
 import selection
 import skips
-from baseline import has_baseline
 from bench import Bench
 from command_line import CommandLine
 from hypothesis import HealthCheck, settings
@@ -42,12 +41,8 @@ def bench(tmp_path) -> Bench:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption(
-        "--sample", metavar="COMMITS", type=int, help="sample the costly tables as after that many commits; no `heavy`"
-    )
-    parser.addoption("--whole", action="store_true", help="with --sample, run all cases but those marked `sweep`")
+    parser.addoption("--shard", type=selection.shard, metavar="N/COUNT", help="run one of COUNT fixed parts")
     parser.addoption("--search", action="store_true", help="run only what a search tries, in the order of PYPLAY_SEED")
-    parser.addoption("--complete", action="store_true", help="run nothing, and fail for a function that --passed lacks")
     parser.addoption(
         "--passed", type=Path, help="leave out the tests of this file; add each that passes, with its time"
     )
@@ -65,17 +60,24 @@ def pytest_collection():
 
 
 @pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem():
+    """Carry out `gate_cases` and `full_cases`, before `-m` looks for the marker `full`."""
+    cases = yield
+    if cases and isinstance(cases, list):
+        selection.mark_full_cases(cases)
+    return cases
+
+
+@pytest.hookimpl(wrapper=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]):
     """Carry out the markers and our options, on the tests that `-m` and `-k` leave."""
     yield
     passed = _read_passed(config.getoption("passed"))
-    if config.getoption("complete"):
-        _check_complete(items, passed)
     chosen = items
-    if (commits := config.getoption("sample")) is not None:
-        chosen = selection.sampled(items, commits, config.rootpath, whole=config.getoption("whole"))
+    if shard := config.getoption("shard"):
+        chosen = selection.in_shard(chosen, *shard)
     if config.getoption("search"):
-        chosen = selection.searched(items, seeds.SEED)
+        chosen = selection.searched(chosen, seeds.SEED)
     chosen = [item for item in chosen if item.nodeid not in passed or item.get_closest_marker("equipped")]
     config.hook.pytest_deselected(items=list(set(items).difference(chosen)))
     items[:] = chosen
@@ -95,37 +97,16 @@ def _read_passed(path: Path | None) -> set[str]:
     return {line.split(maxsplit=1)[1] for line in path.read_text().splitlines()}
 
 
-def _check_complete(items: list[pytest.Item], passed: set[str]) -> None:
-    """End the session: with a failure if a test function has no case that has passed."""
-    functions = {selection.function_of(item.nodeid) for item in items}
-    required = {selection.function_of(item.nodeid) for item in items if not item.get_closest_marker("heavy")}
-    missing = functions - set(map(selection.function_of, passed))
-    lines = [f"{len(functions - missing)} of {len(functions)} test functions have passed"]
-    lines += [f"{'NOT PASSED' if name in required else 'left to test-all'}: {name}" for name in sorted(missing)]
-    pytest.exit("\n".join(lines), int(bool(missing & required)))
-
-
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol() -> bool | None:
     """Start no test once the time of a search is up."""
     return True if seeds.is_time_up() else None
 
 
-def pytest_runtest_setup(item: pytest.Item) -> None:
-    if item.get_closest_marker("sample") and not selection.step_of(item):
-        pytest.fail("the marker `sample` takes one whole number above 0, as in sample(4)", pytrace=False)
-
-
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_terminal_summary(terminalreporter, config: pytest.Config):
-    """End with the sample, and with what the skipped tests need."""
+    """End with what the skipped tests need."""
     yield
-    if (commits := config.getoption("sample")) is not None:
-        terminalreporter.write_line(
-            f"{'Sweeps' if config.getoption('whole') else 'Tables'} were sampled with --sample={commits}"
-        )
-        if not has_baseline(config.rootpath):
-            terminalreporter.write_line("Git lacks the baseline, so new cases were sampled like the others.")
     if skipped := terminalreporter.stats.get("skipped"):
         terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))
     if seeds.is_time_up():

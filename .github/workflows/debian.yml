@@ -34,7 +34,7 @@ jobs:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates git iproute2 make openssh-server python3-venv
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the number of commits rotates the samples, and the last release is installed from git
+          fetch-depth: 0 # a search installs the last release from git
       - uses: mamba-org/setup-micromamba@v2
       - name: Install the Pythons of hosts where the lab looks for them
         run: |

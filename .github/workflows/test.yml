@@ -23,8 +23,6 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # the number of commits rotates the samples
       - uses: actions/setup-python@v6
         with:
           python-version: "3.15"
@@ -43,4 +41,4 @@ jobs:
         with:
           python-version: "3.15"
       - run: make demo
-      - run: make test TESTS="$(echo tests/{base,scheduler,language/{inventory,playbook,variables},plan})"
+      - run: make test TESTS="tests/base tests/scheduler tests/language/inventory tests/language/playbook tests/language/variables tests/state/plan"

@@ -12,17 +12,10 @@ permissions:
   contents: read
 
 jobs:
-  test-all:
-    uses: ./.github/workflows/debian.yml
-    with:
-      arguments: test-all
-      parts: '["long", "hosts", "tools", "selinux"]'
-
   debian-13:
     uses: ./.github/workflows/debian.yml
     with:
-      arguments: test-all
-      parts: '["hosts"]'
+      parts: '["hosts", "full hosts-1", "full hosts-2"]'
       suite: trixie
 
   debian-13-modules:

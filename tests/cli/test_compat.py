@@ -124,7 +124,6 @@ def test_a_list_under_vars_is_an_error_that_names_the_setting(pyplay: CommandLin
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("append", ["true", "'{{ true }}'"], ids=["before the run", "on the host"])
 def test_append_needs_no_groups(pyplay: CommandLine, append: str) -> None:
     tasks = f"- {{user: {{name: root, append: {append}}}, check_mode: true}}"
@@ -256,7 +255,6 @@ def test_a_saved_plan_applies_the_old_values(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "files",
     [
@@ -388,7 +386,6 @@ def test_broken_conditions_can_still_be_refused(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "text",
     ["[...]", "[1j]", "{(1, 2): 3}", "[len('a')]", "[0x" + "f" * 5000 + "]", "[" * 500 + "]" * 500],

@@ -12,7 +12,6 @@ if TYPE_CHECKING:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("callback", ["json", "jsonl"])
 def test_messages_beside_a_document_go_to_standard_error(pyplay: CommandLine, callback: str) -> None:
     environ = {"ANSIBLE_STDOUT_CALLBACK": callback, "ANSIBLE_CALLBACKS_ENABLED": "timer,profile_tasks,profile_roles"}

@@ -39,7 +39,6 @@ PLACES = ["{root}/vaultpw", "../vaultpw", "./vaultpw", "library/../vaultpw", "an
 
 
 @pytest.mark.long
-@pytest.mark.sample(11)
 @pytest.mark.parametrize("place", PLACES)
 @pytest.mark.parametrize(
     ("name", "task"),
@@ -94,7 +93,6 @@ PWN = "#!/bin/sh\ntouch pwned\n"
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("way", WAYS)
 def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way: str) -> None:
     pyplay.write({"pwn": PWN})
@@ -104,7 +102,6 @@ def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("way", WAYS)
 def test_set_fact_with_names_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
     """The host chooses the names and values of `set_fact`, which may set only what playbooks may set from data."""
@@ -119,7 +116,6 @@ def test_set_fact_with_names_from_a_host_cannot_run_a_program(pyplay: CommandLin
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("way", ["paramiko", "ssh", "chroot"])
 def test_add_host_with_values_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
     name, value = next(iter(WAYS[way].items()))
@@ -155,7 +151,6 @@ WRITTEN = [
 
 
 @pytest.mark.long
-@pytest.mark.sample(5)
 @pytest.mark.parametrize("text", WRITTEN)
 @pytest.mark.parametrize("action", ["set_fact", "add_host"])
 def test_user_values_pass_through_set_fact_and_add_host(pyplay: CommandLine, action: str, text: str) -> None:
@@ -198,7 +193,6 @@ def test_addresses_may_be_data(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(11)
 @pytest.mark.parametrize("address", ["-oProxyCommand=touch pwned", "x;touch pwned", "$(touch pwned)", "`touch pwned`",
                                      "x\ntouch pwned", "x|touch pwned", "x y"])  # fmt: skip
 @pytest.mark.parametrize("way", ["ssh", "openssh"])
@@ -260,7 +254,6 @@ INVENTORIES = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("kind", INVENTORIES)
 def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind: str) -> None:
     files = INVENTORIES[kind]
@@ -271,7 +264,6 @@ def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", [("-e", "ansible_connection=local"), ("-e", '{"ansible_connection": "local"}'),
                                    ("-e", "@x.json"), ("-e", "@x.yml"), ("-c", "local")])  # fmt: skip
 def test_values_of_the_command_line_count_as_user_values(pyplay: CommandLine, words: tuple[str, ...]) -> None:
@@ -319,7 +311,6 @@ def test_localhost_may_set_its_python_from_a_result(pyplay: CommandLine) -> None
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("text", ["{{ ansible_playbook_python }}", "/usr/bin/python3", "{{ where }}/python3 -B"])
 def test_a_user_value_can_name_the_python_of_the_controller(pyplay: CommandLine, text: str) -> None:
     pyplay.write({"group_vars/all": "where: /usr/bin\n"})

@@ -30,7 +30,6 @@ def run(pyplay: CommandLine, words: tuple[str, ...]) -> str:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", COMMANDS)
 @pytest.mark.equipped
 def test_a_directory_that_others_control_supplies_no_code(pyplay: CommandLine, words: tuple[str, ...]) -> None:
@@ -78,7 +77,6 @@ def test_a_poisoned_fact_cache_has_no_more_power_than_a_host(pyplay: CommandLine
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["../../out", "a/../../../out", "..", "/out/of/it", "./x", "a/b"])
 def test_fetch_stays_below_its_directory_whatever_a_host_is_called(pyplay: CommandLine, name: str) -> None:
     tasks = f"""\

@@ -51,7 +51,6 @@ def result_of(tree: CommandLine, task: str, *words: str) -> dict[str, Any]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("template", "text"),
     [
@@ -83,7 +82,6 @@ def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, mes
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("task", "key", "place"),
     [

@@ -37,7 +37,6 @@ class LookupModule(LookupBase):
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("module", ["theirs", "ours"])
 @pytest.mark.parametrize(
     ("password", "keywords"),

@@ -20,7 +20,6 @@ def reading(lookup):
     return {"vars": {"db": f"{{{{ query({lookup}) }}}}"}}
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("keywords", "arguments", "code", "message"),
     [

@@ -49,7 +49,6 @@ PLAY = """
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
 @pytest.mark.parametrize("callback", ["default", "yaml", "json", "jsonl", "minimal", "dense", "unixy"])
 def test_nothing_hidden_is_shown(pyplay: CommandLine, callback: str) -> None:
     pyplay.write({"site.yml": PLAY, "more.yml": "- ping:\n", "library/warns.py": MODULE})
@@ -79,7 +78,6 @@ LOOKED = """
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("words", "keyword", "shown"),
     [([], "", 0), (["--diff"], "", 2), (["--diff"], "      diff: false\n", 0), ([], "      diff: true\n", 2)],

@@ -41,7 +41,6 @@ BROKEN = """
 CORES = len(os.sched_getaffinity(0))
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("cores", [1, pytest.param(2, marks=pytest.mark.skipif(CORES < 2, reason="one core"))])
 @pytest.mark.parametrize(
     ("script", "code", "said"),

@@ -147,7 +147,6 @@ INTERRUPTING = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("case", INTERRUPTING)
 @pytest.mark.parametrize("key", ["\x03"])
 def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: str) -> None:
@@ -159,7 +158,6 @@ def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: st
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("key", "code", "message"),
     [("\x03c", 0, "Paused for"), ("\x03a", 2, "user requested abort"), ("typed\n", 0, "typed")],

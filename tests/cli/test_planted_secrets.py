@@ -89,7 +89,6 @@ def parts(value: Any) -> list[str]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(23)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", TEXTS)
 def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -100,7 +99,6 @@ def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) 
 
 
 @pytest.mark.long
-@pytest.mark.sample(11)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", NUMBERS)
 def test_no_number_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -110,7 +108,6 @@ def test_no_number_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("date", "sink"), [(dt.date(1987, 2, 3), "yaml"), (dt.datetime(1987, 2, 3, 4, 5, 6, tzinfo=dt.UTC), "files")]
 )
@@ -137,7 +134,6 @@ READS = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(13)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("kind", READS)
 def test_include_vars_shows_nothing_of_encrypted_files(pyplay: CommandLine, kind: str, sink: str) -> None:
@@ -215,7 +211,6 @@ def seen(spelling: str, everything: str) -> list[str]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("sink", SINKS)
 def test_no_spelling_of_a_secret_is_shown(pyplay: CommandLine, sink: str) -> None:
     told = "\n".join(SPELLINGS.values())
@@ -351,7 +346,6 @@ def test_booleans_and_short_values_are_masked_under_their_names(pyplay: CommandL
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", [("plan",), ("--check", "--diff")])
 def test_the_rendered_lines_of_an_encrypted_template_are_masked(pyplay, words):
     play = "- {hosts: localhost, gather_facts: false, tasks: [template: {src: s.j2, dest: made}]}"

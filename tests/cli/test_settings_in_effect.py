@@ -74,7 +74,6 @@ def test_vars_files_may_be_turned_off(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("policy", "code", "told"), [("warn", 0, True), ("ignore", 0, False), ("error", 4, True)])
 def test_duplicate_keys_in_every_source_of_variables(
     pyplay: CommandLine,

@@ -43,7 +43,6 @@ def packages(names: set[str]) -> set[str]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("inventory", ["localhost,", "away.example.com,"])
 def test_a_debug_playbook_loads_no_ssh_and_no_live_output(tmp_path: Path, inventory: str) -> None:
     path = tmp_path / "site.yml"
@@ -61,7 +60,6 @@ def test_help_and_version_load_almost_nothing(option: str) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("option", ["--list-tasks", "--list-tags", "--list-hosts"])
 def test_a_listing_loads_no_template_engine_and_nothing_that_a_run_needs(tmp_path: Path, option: str) -> None:
     path = tmp_path / "site.yml"

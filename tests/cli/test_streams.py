@@ -81,7 +81,6 @@ def test_the_exit_code_is_kept_if_errors_cannot_be_written(
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", ["{site}", "inventory -i h, --list", "doc ping", "config dump", "vault view {site}"])
 def test_a_deleted_current_directory_is_reported(site: Path, words: str) -> None:
     (site / "gone").mkdir()
@@ -154,7 +153,6 @@ def test_nothing_is_lost_on_non_blocking_output(site: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("unbuffered", ["", "1"])
 def test_output_that_is_ready_together_is_written_together(tmp_path: Path, unbuffered: str) -> None:
     entries = f"    - debug: {{var: item}}\n      when: item > 30\n      loop: {list(range(40))}\n"
@@ -198,7 +196,6 @@ def test_both_names_of_standard_output_are_the_same(unbuffered: str) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("command", ["inventory -i hosts --list", "adhoc -i hosts all -m debug -a var=word"])
 def test_json_is_valid_in_an_ascii_locale(tmp_path: Path, command: str) -> None:
     (tmp_path / "hosts").write_text("one word=é…😀", "utf-8")

@@ -97,7 +97,6 @@ def test_an_undo_without_the_inventory_does_not_say_there_is_nothing_to_do(pypla
     )
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", [("plan", "site.yml", "--exit-code"), APPLY])
 def test_no_hosts_for_lack_of_the_inventory_is_no_success(pyplay, words):
     write(pyplay, COPY, hosts="all")

@@ -15,7 +15,6 @@ from stored_data import ARCHIVES, VAULT, StoredData, can_mount
 
 pytestmark = [
     pytest.mark.long,
-    pytest.mark.sample(8),
     pytest.mark.skipif(not can_mount(), reason="needs mount namespaces"),
 ]
 RELEASES = sorted((path.name.removesuffix(".tar.gz") for path in ARCHIVES.glob("*.tar.gz")), key=Version)

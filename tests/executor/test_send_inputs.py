@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from loading import plain_loader
+from waiting import PATIENCE
 
 from pyplay.base.config.options import RunOptions
 from pyplay.base.config.settings import load_settings
@@ -216,7 +217,7 @@ def test_a_command_that_ends_early_leaves_no_process(project: Path, words: tuple
         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
     )  # fmt: skip
     os.close(theirs)
-    process.wait(20)
+    process.wait(PATIENCE)
     os.set_blocking(ours, False)
     assert os.read(ours, 1) == b""  # EOF: no process holds the other end any more
     os.close(ours)

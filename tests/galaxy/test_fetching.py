@@ -12,6 +12,7 @@ import pytest
 from galaxy_site import make_collection
 from install_project import InProcess, make_role, role_archive
 from tls_site import TlsSite, certificate, serving
+from waiting import PATIENCE
 
 from pyplay.galaxy.metadata import list_files
 
@@ -51,7 +52,7 @@ def test_a_role_that_fails_leaves_the_collections_as_they_were(project: InProces
 
 @pytest.mark.long
 def test_roles_are_downloaded_concurrently(project: InProcess) -> None:
-    project.galaxy.barriers["/files/web"] = threading.Barrier(2, timeout=30)
+    project.galaxy.barriers["/files/web"] = threading.Barrier(2, timeout=PATIENCE)
     project.require("roles: ['acme.web,1.0.0,old', acme.web]\ncollections: [acme.app]")
     project(*FILE, "-p", "both")
 

@@ -259,7 +259,6 @@ def test_a_run_imports_none_of_the_installer(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["acme.web", "acme.app.web"])
 def test_the_help_for_a_missing_role_works_as_printed(project: Project, name: str) -> None:
     project.galaxy.add_role("acme.web", "1.0", role_archive(project.galaxy.root, "web"))

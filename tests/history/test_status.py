@@ -299,7 +299,6 @@ def test_the_note_of_a_failed_command_has_its_last_line_of_stderr(pyplay, status
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.usefixtures("has_run")
 @pytest.mark.parametrize(
     ("plays", "words", "expected"),
@@ -349,7 +348,6 @@ def test_drift_plans_and_undos_stay_with_their_playbook(pyplay, rows) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("deleted", "command", "expected"),
     [

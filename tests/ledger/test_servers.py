@@ -55,7 +55,6 @@ def test_the_ledger_works_behind_pgbouncer(database):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("lost", ["idle connection", "request", "answer"])
 def test_a_write_takes_effect_once_wherever_the_connection_drops(database, lost):
     with Relay(database) as relay, closing(ledger_at(relay.url, "default")) as ledger:
@@ -177,7 +176,6 @@ def test_sqlite_in_a_read_only_directory(tmp_path, writer):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("ledger_is", ["new", "in use"])
 def test_sqlite_on_a_full_disk(tmp_path, ledger_is):
     (tmp_path / "disk").mkdir()

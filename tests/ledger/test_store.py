@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from ledger_rows import FILE, ledger_at, report
+from waiting import PATIENCE
 
 from pyplay.base.source.shapes import is_scope_name
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
@@ -223,7 +224,7 @@ def test_which_holders_a_lock_waits_for(ledger: Ledger, *, elsewhere: bool, leas
     ledger.lock(["a"], replace(holder, space="elsewhere") if elsewhere else holder, lease)
     told: list[str] = []
     with Locks(
-        ledger, "apply", timeout=30, on_wait=lambda text: (told.append(text), ledger.unlock(holder.id))
+        ledger, "apply", timeout=PATIENCE, on_wait=lambda text: (told.append(text), ledger.unlock(holder.id))
     ) as locks:
         locks.take(["a"])
         assert (bool(told), ledger.renew(holder.id, 9), ledger.renew(locks.holder.id, 9)) == (waits, False, True)
@@ -253,7 +254,6 @@ def test_push_takes_only_a_whole_and_current_pull(ledger: Ledger, tmp_path: Path
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_a_migration_is_atomic_and_an_older_pyplay_is_refused(ledger: Ledger) -> None:
     ledger.write(Transaction(put=[ENTRY]))
     database, step = ledger.database, "CREATE TABLE later (data {bytes})"

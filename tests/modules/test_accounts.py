@@ -171,7 +171,6 @@ def test_a_new_password_is_stored_with_its_lock(module: RunModule, family: Calla
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("settings", "mode"), [("", 0o755), ("UMASK 027", 0o750), ("HOME_MODE 0710\nUMASK 077", 0o710)]
 )
@@ -250,7 +249,6 @@ def test_expiry_and_class_on_freebsd(module: RunModule, family: Callable[[str], 
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("name", "what", "args"),
     [
@@ -289,7 +287,6 @@ def test_libuser_gets_only_options_that_it_has(module: RunModule, family: Callab
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("password", "lock", "stored"), [("!", False, "!"), ("!!", None, "!!"), ("$6$salt$new", True, "!$6$salt$new")]
 )

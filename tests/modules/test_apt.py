@@ -64,7 +64,6 @@ def test_a_new_source_loses_its_comment(load: Any) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("name", "action"), [("demo=1.*", "install demo=1.5"), ("demo=1.0*", ""), ("demo=1.0", "")])
 def test_a_version_pattern_asks_for_its_newest_match(module: RunModule, programs: Path, name: str, action: str) -> None:
     table = r"     2.0 500\n     1.5 500\n *** 1.0 100\n"
@@ -117,7 +116,6 @@ def test_a_package_file_removes_only_what_it_replaces(
     ],
 )
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_only_a_temporary_failure_is_retried(module: RunModule, programs: Path, error: str, calls: int) -> None:
     log = programs / "calls"
     program(programs, "apt-get", f"[ -e {log} ] && echo >>{log} && exit\necho >{log}; echo '{error}' >&2; exit 100")

@@ -105,7 +105,6 @@ def missing(row: Row) -> list[str]:
     return [name for name in row.needs if shutil.which(name) is None]
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("row", rows(skips=False))
 def test_check_predicts_and_the_second_run_is_unchanged(
     prepared: Callable[[Row], Any], tmp_path: Path, row: Row

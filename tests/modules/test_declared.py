@@ -93,7 +93,6 @@ def call(python: Path, name: str, args: dict[str, Any]) -> dict[str, Any]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(8)
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 @pytest.mark.parametrize(
     ("name", "args", "expected"),

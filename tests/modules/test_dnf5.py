@@ -99,7 +99,6 @@ def test_the_commands(module, commands, options, expected):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("options", "attempts"), [({}, 31), ({"lock_timeout": 3}, 4)])
 def test_how_long_another_package_manager_is_waited_for(load, commands, options, attempts):
     result = call(lambda module: dnf.run(module, Clock()), load("dnf5").OPTIONS, {"name": ["locked"], **options})

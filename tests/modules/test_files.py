@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 import pytest
+from waiting import PATIENCE
 
 from pyplay.remote.module_utils import copies, file_attributes, files, replacing
 from pyplay.remote.module_utils.module import ModuleFailed
@@ -97,7 +98,7 @@ def test_a_module_that_is_ended_removes_its_temporary_file(tmp_path: Path) -> No
             with replacing.Replacement({str(tmp_path / "f")!r}) as new:
                 new.write(b"half")
                 print("ready", file=sys.stderr, flush=True)
-                for _ in range(600):  # a signal that arrives just before a sleep does not interrupt it
+                for _ in range(18_000):  # a signal that arrives just before a sleep does not interrupt it
                     time.sleep(0.05)
         main(run, {{"options": {{}}}})
     """)
@@ -111,7 +112,7 @@ def test_a_module_that_is_ended_removes_its_temporary_file(tmp_path: Path) -> No
     assert child.stderr.readline() == b"ready\n"
     assert leftovers(tmp_path)
     child.send_signal(signal.SIGTERM)
-    child.wait(10)
+    child.wait(PATIENCE)
     assert child.stdout is not None
     child.stdout.close()
     child.stderr.close()

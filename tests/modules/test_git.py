@@ -135,7 +135,6 @@ def test_a_branch_does_not_overwrite_an_untracked_file(site):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("version", ["main", "v1"])
 def test_local_commits_survive_without_force(site, version):
     site.git(version)

@@ -100,7 +100,6 @@ def check(load: Any, top: Path, patch: pytest.MonkeyPatch, row: Varied, words: M
     assert shown not in without
 
 
-@pytest.mark.sample(8)
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.base.module}: {row.option}")
 def test_leaving_it_out_changes_the_outcome(
     load: Callable[[str], Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, row: Varied
@@ -118,7 +117,6 @@ def words(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("row", WEB_ROWS, ids=lambda row: f"{row.base.module}: {row.option}")
 def test_leaving_it_out_changes_what_is_asked_of_a_server(
     load: Callable[[str], Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, row: Varied, words: dict[str, str]

@@ -119,7 +119,6 @@ def test_every_phrase_has_a_row():
     assert {row[0] for row in ROWS} == {name for name in vars(phrases) if name.isupper()}
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row[0]} {row[1]}")
 def test_the_message_starts_with_the_phrase(request, addresses, tmp_path, monkeypatch, row):
     """A `$` after the expected words says that they are the whole message."""

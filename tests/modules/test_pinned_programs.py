@@ -97,7 +97,6 @@ def site(request: pytest.FixtureRequest, place: Path) -> Site:
 
 
 @pytest.mark.long
-@pytest.mark.sample(8)
 @pytest.mark.parametrize("dest", ["app", "new/app", "alias/app", "real/../app", "."])
 def test_ordinary_work_in_a_users_directory_is_done(
     module: RunModule, site: Site, dest: str, monkeypatch: pytest.MonkeyPatch
@@ -141,7 +140,6 @@ def test_a_separate_repository_that_a_user_has_moved_away_is_not_used(module: Ru
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_a_users_directory_does_not_seem_to_belong_to_root(module: RunModule, site: Site) -> None:
     """Git would take it for a repository of root's, and run the programs in its settings."""
     wrapper, owners = site.place / "wrapper", site.place / "owners"
@@ -153,7 +151,6 @@ def test_a_users_directory_does_not_seem_to_belong_to_root(module: RunModule, si
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_a_wrong_source_leaves_no_directory(module: RunModule, site: Site) -> None:
     options = site.options(site.lair / "app", 3)
     assert module(site.module, **options)["failed"]
@@ -161,7 +158,6 @@ def test_a_wrong_source_leaves_no_directory(module: RunModule, site: Site) -> No
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_a_planted_link_is_refused(module: RunModule, site: Site) -> None:
     (site.lair / "app").symlink_to(site.hall)
     os.lchown(site.lair / "app", NOBODY, NOBODY)
@@ -179,7 +175,6 @@ def test_a_link_back_to_its_own_directory_is_refused(module: RunModule, site: Si
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_a_link_owned_by_root_is_followed(module: RunModule, site: Site) -> None:
     (site.lair / "app").symlink_to(site.hall)
     assert module(site.module, **site.options(site.lair / "app/new", 1))["changed"]
@@ -187,7 +182,6 @@ def test_a_link_owned_by_root_is_followed(module: RunModule, site: Site) -> None
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_the_destination_is_swapped_before_it_is_filled(module: RunModule, site: Site) -> None:
     word = {"git": "clone", "subversion": "checkout"}.get(site.module, "")
     module(site.module, **site.options(site.lair / "app", 1, site.swapping(word, site.lair / "app")))
@@ -224,7 +218,6 @@ def test_an_attacker_swaps_all_the_time(module: RunModule, site: Site) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.skipif(not shutil.which("useradd"), reason="needs useradd")
 @pytest.mark.parametrize("swaps", [False, True])
 def test_a_home_is_not_made_through_a_swapped_directory(place: Path, *, swaps: bool) -> None:

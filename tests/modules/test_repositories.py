@@ -257,7 +257,6 @@ WORDS = [
 ]  # fmt: skip
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(("options", "words"), WORDS, ids=lambda value: value if isinstance(value, str) else "")
 def test_a_rule_is_added_and_removed(module: RunModule, rules: Path, options: dict[str, Any], words: str) -> None:
     given = dict(options, chain="INPUT")

@@ -181,7 +181,6 @@ NAMES: list[tuple[str, dict[str, str], str, str, str]] = [
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("family", "given", "system", "kept", "text"), NAMES, ids=[row[0] for row in NAMES])
 def test_where_a_host_keeps_its_name(
     load: Any, host: Callable[..., Path],
@@ -237,7 +236,6 @@ def lines_of(top: Path) -> list[str]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["service", "sysvinit"])
 def test_a_pattern_in_the_process_list_shows_that_a_service_runs(
     module: RunModule, scripted: Callable[..., Path], name: str

@@ -2,7 +2,7 @@
 
 mutmut and cosmic-ray do not fit: most of our tests start pyplay, which sends its modules to other processes, and one run
 of the tests for each change would take days. `support/mutant_hunt.py` needs about one run in all.
-The tests on the lab's hosts do not run here, so CI catches at least this share.
+The tests on the lab's hosts do not run here, so the suite catches at least this share.
 """
 
 from __future__ import annotations
@@ -66,12 +66,14 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, required=True)
     parser.add_argument("--count", type=int, required=True)
+    parser.add_argument("--source", help="a directory; by default, each of the usual areas gets an equal share")
     parser.add_argument("--minutes", type=float, default="inf")
     parser.add_argument("words", nargs="*", help="for pytest")
     options = parser.parse_args()
     if not os.environ.get("THROWAWAY"):
         sys.exit("This rewrites the source, and runs broken modules. Start it with `make mutants`.")
-    areas = {name: choose(patterns, options.seed, options.count // len(AREAS)) for name, patterns in AREAS.items()}
+    sources = {options.source: [f"{options.source}/**/*.py"]} if options.source else AREAS
+    areas = {name: choose(paths, options.seed, options.count // len(sources)) for name, paths in sources.items()}
     areas["all"] = [mutant for mutants in areas.values() for mutant in mutants]
     print(f"Trying {len(areas['all'])} changes of seed {options.seed}", flush=True)
     top = Path(tempfile.mkdtemp(prefix="mutants-"))
@@ -81,6 +83,8 @@ def main():
         print(f"\nThese tests fail here even without a change:\n{(top / 'unusable').read_text()}")
     if left := (top / "not run").read_text().splitlines():
         print(f"The time ran out before {len(left)} tests, which may catch more.")
+    for path in sorted((top / "caught").iterdir()):
+        print(f"{areas['all'][int(path.name)].name}\n    caught by {path.read_text()}")
     print("No test notices these. Add a test, or add the name to without_effect.txt:")
     for mutant in sorted(alive, key=lambda mutant: (mutant.path, mutant.line)):
         print(f"  line {mutant.line:4}  {mutant.name}")

@@ -87,7 +87,6 @@ def compare(world, tmp_path, core, ours, theirs):
     return ours, differences(ours, theirs), f"{they_said}\n{we_said}"
 
 
-@pytest.mark.sample(32)
 @pytest.mark.parametrize("core", CORES)
 @pytest.mark.parametrize(("plugin", "number"), CONFIGURATIONS)
 def test_a_configuration(world, home, tmp_path, plugin, number, core):
@@ -102,7 +101,6 @@ def test_a_configuration(world, home, tmp_path, plugin, number, core):
 
 
 @pytest.mark.sweep
-@pytest.mark.sample(500)
 @pytest.mark.parametrize("core", CORES)
 @pytest.mark.parametrize("form", ["template", "vaulted"])
 @pytest.mark.parametrize(("plugin", "option"), OPTIONS)
@@ -119,7 +117,6 @@ def test_an_option_in_another_form(world, home, tmp_path, plugin, option, form, 
         assert not found, "\n".join([*found, said])
 
 
-@pytest.mark.sample(8)
 @pytest.mark.parametrize("plugin", PLUGINS)
 def test_the_configurations_set_every_documented_option(pyplay, plugin):
     path = f"{CLOUDS}/collections"

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from agreed import Comparison, contents, rules
 from inventories.compare import PASSWORD, Project, differences, without_trust
 from inventories.world import CORES, HERE
 
@@ -58,13 +59,21 @@ def _vaulted(match):
     return f"!vault {json.dumps(vault.encrypt(match[1].encode(), PASSWORD))}"
 
 
-@pytest.mark.sample(32)
 @pytest.mark.parametrize(("name", "core"), CASES)
 def test_a_case(world, tmp_path, name, core):
     case, compat = TABLE[name], core if core == "2.16" else ""
     drawn, runs = project(case), case.get("runs", 1)
-    theirs, they_said = drawn.outcomes(world, core, tmp_path / "project", runs=runs)
     ours, we_said = drawn.outcomes(world, "pyplay", tmp_path / "project", runs=runs, compat=compat)
+    facts = (
+        repr((case, ours)).replace(str(tmp_path), "@"),
+        contents(HERE / "plugins"),
+        rules(differences, without_trust),
+    )
+    comparison = Comparison(CORES[core], *facts)
+    if comparison.has_agreed:
+        return
+    theirs, they_said = drawn.outcomes(world, core, tmp_path / "project", runs=runs)
     assert (theirs[-1].inventory is None) == case.get("fails", False), they_said
     found = differences(without_trust(ours), without_trust(theirs)) if compat else differences(ours, theirs)
     assert not found, "\n".join([*found, they_said, we_said])
+    comparison.agrees()

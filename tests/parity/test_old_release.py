@@ -41,7 +41,7 @@ def test_values_and_conditions_are_those_of_the_old_release(pair: Pair) -> None:
     ]
     play = {"hosts": "a", "gather_facts": False, "vars": VALUES["vars"], "tasks": tasks}
     made = Project({"hosts.yml": {"all": {"hosts": {"a": LOCAL}}}, "site.yml": [play], **VALUES["files"]})
-    assert pair.expected(made).code == 0
+    assert pair.pyplay.run(made).code == 0
     assert pair.difference(made) is None
 
 

@@ -33,7 +33,6 @@ class CallbackModule(CallbackBase):
 """
 
 
-@pytest.mark.sample(PARTS)
 @pytest.mark.parametrize("part", range(PARTS))
 def test_the_plugins_of_the_package_load(pyplay, part):
     wheel = os.environ.get("PYPLAY_ANSIBLE_WHEEL") or pytest.skip("PYPLAY_ANSIBLE_WHEEL names no wheel of ansible")

@@ -62,7 +62,6 @@ def test_a_sample_in_drawn_surroundings_agrees() -> None:
 
 
 @pytest.mark.parity
-@pytest.mark.sample(10)
 @needs_oracle
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
 @pytest.mark.parametrize("module", WRITERS)

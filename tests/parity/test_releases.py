@@ -5,12 +5,11 @@ import shutil
 import sys
 
 import pytest
-from baseline import last_release
 from random_modules.draw import Draw
 from random_modules.runs import Pair
 from random_projects.generate import Project
 from releases.compare import INTENDED, Releases
-from releases.install import ROOT, WORKING_TREE, Release, numbers
+from releases.install import ROOT, WORKING_TREE, Release, last_release, numbers
 
 LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
 
@@ -61,7 +60,7 @@ def test_a_run_an_apply_and_the_next_plan_are_compared(releases):
 def test_the_changelog_has_the_last_release_and_each_one_with_intended_differences():
     changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
     newest = next(line for line in changelog.splitlines() if line.startswith("## ") and "commit" in line)
-    assert newest.endswith(f" {last_release(ROOT)})")
+    assert newest.endswith(f" {last_release()})")
     for version, entries in INTENDED.items():
         assert f"\n## {version} " in changelog
         assert numbers(version) <= WORKING_TREE.version

@@ -103,7 +103,6 @@ def rendered(site, generator, name="{{path.basename}}"):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("glob", ["apps/*/c.yaml", "apps/**/c.yaml", "apps/**.yaml", "*.yaml", "apps/t*i/c.*"])
 def test_a_glob_for_files_matches_what_git_lists(site, glob):
     site.commit(dict.fromkeys(("apps/c.yaml", "apps/web/c.yaml", "apps/team/api/c.yaml", "other/c.json"), "{}"))

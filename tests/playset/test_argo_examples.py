@@ -88,7 +88,6 @@ def answer(request):
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("is_go", [False, True])
 @pytest.mark.parametrize("kind", EXAMPLES)
 def test_a_converted_example_gives_the_applications_of_argo_cd(site, kind, is_go):

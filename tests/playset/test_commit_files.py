@@ -45,7 +45,6 @@ FOUND = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("links", "patterns", "expected"), FOUND.values(), ids=FOUND)
 def test_what_a_generator_finds(site, links, patterns, expected):
     commit(site, FILES, links)

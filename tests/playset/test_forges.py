@@ -122,7 +122,6 @@ def test_repositories_are_listed_and_filtered(ask, provider):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("provider", APIS)
 def test_pull_requests_are_listed_and_filtered(ask, provider):
     assert ask("pull_request", provider, labels=["preview"]) == [
@@ -178,7 +177,6 @@ def read_gitea(server):
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("provider", "read"), [("github", read_github), ("gitlab", read_gitlab), ("gitea", read_gitea)]
 )

@@ -54,7 +54,6 @@ def test_a_repository_that_cannot_be_read_is_not_gone(site, fields, message):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("fields", "reason"), [
     ({"head": PULL["head"] | {"sha": None}}, "names no commit"), ({"title": None}, "without a valid `title`"),
 ])  # fmt: skip
@@ -71,7 +70,6 @@ def test_an_odd_request_stops_no_other_and_keeps_its_application(site, fields, r
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("fields", "status"), [
     ({"default_branch": None}, 403), ({"repository_access_level": "disabled"}, 404), ({"disabled": True}, 403),
 ])  # fmt: skip

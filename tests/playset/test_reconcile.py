@@ -222,7 +222,6 @@ def test_a_foreign_application_is_a_conflict_until_it_is_adopted(site):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("playbook", ["repo/a/site.yml", {"repo": "repo", "path": "a/site.yml", "root": "a"}])
 def test_files_make_a_revision_and_hosts_do_not(site, playbook):
     site.commit({"a/site.yml": "[]"})

@@ -175,7 +175,6 @@ def test_the_tags_of_a_callback_hold_for_resume_plan_and_apply(pyplay) -> None:
     assert sorted(path.name for path in pyplay.root.glob("*.txt")) == ["base.txt", "web.txt"]
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("method", "code", "said"),
     [

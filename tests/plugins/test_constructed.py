@@ -26,7 +26,6 @@ def build(pyplay, config, *words):
     return Built(groups, found["_meta"]["hostvars"], re.findall(r"warning\[([\w-]+)]", done.err), done.err)
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("options", "expected"),
     [
@@ -87,7 +86,6 @@ def test_an_entry_that_fails_for_some_hosts_is_dropped_in_silence(pyplay):
     assert (built.groups, built.codes) == ({"made": ["w1"]}, [])
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "config",
     [
@@ -112,7 +110,6 @@ def test_a_misspelt_option_is_named(pyplay):
     assert (built.groups["_linux"], built.codes) == (["w1"], ["unknown-option"])
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("condition", "holds"),
     [("os == 'linux'", True), ("true", True), ("false", False), ("'1'", False), ("'l'", False), ("'nope'", False)],

@@ -139,7 +139,6 @@ CACHING = '''
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("place", ["inventory_plugins", "elsewhere"])
 def test_the_result_of_a_users_plugin_is_cached_between_runs(pyplay: CommandLine, place: str) -> None:
     config = "[defaults]\ninventory_plugins = elsewhere\n[inventory]\nenable_plugins = kept\n"

@@ -44,7 +44,6 @@ def counts(pyplay, kind, sources):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("kind", CALLS)
 def test_what_a_plugin_keeps_ends_with_the_task(pyplay, kind):
     assert counts(pyplay, kind, COUNTERS) == {name: {"a1", "b2"} for name in COUNTERS}

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hosts import PYTHONS, builder, drive, local_options, write_module
 from standins import SHEBANG
+from waiting import PATIENCE
 
 import pyplay.remote
 from pyplay.remote.bootstrap import BOOTSTRAP
@@ -94,7 +95,7 @@ def call_on(
 @pytest.mark.parametrize("python", PYTHONS, ids=lambda path: path.parts[-3])
 def test_a_host_says_which_bytecode_it_has(python: Path) -> None:
     command = [str(python), "-I", "-S", "-c", BOOTSTRAP, "MARKER"]
-    done = subprocess.run(command, input=b"", capture_output=True, check=False, timeout=30)
+    done = subprocess.run(command, input=b"", capture_output=True, check=False, timeout=PATIENCE)
     line = done.stdout.decode().strip().removeprefix("MARKER ")
     found = parse_hello(line, None)
     assert (found.bytecode == BYTECODE) is (found.version[:2] == sys.version_info[:2])
@@ -174,7 +175,9 @@ def test_a_host_that_gets_code_compiles_nothing() -> None:
     told = 'import sys;sys.addaudithook(lambda event,about:event=="compile"and sys.stderr.write(str(about[1])+"\\n"));'
     command = [sys.executable, "-I", "-S", "-c", told + BOOTSTRAP, "MARKER"]
     runs = [
-        subprocess.run(command, input=runner_payload(compiled=compiled), capture_output=True, check=True, timeout=30)
+        subprocess.run(
+            command, input=runner_payload(compiled=compiled), capture_output=True, check=True, timeout=PATIENCE
+        )
         for compiled in (False, True)
     ]
     assert "pyplay/remote/runner.py" in runs[0].stderr.decode()

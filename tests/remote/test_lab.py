@@ -123,5 +123,5 @@ def test_nothing_remains_after_a_close(tmp_path: Path) -> None:
         return marker
 
     marker = drive(go())
-    assert drive(until(lambda: marker not in lab_exec("h1", "ps ax -o args"), 5))
+    assert drive(until(lambda: marker not in lab_exec("h1", "ps ax -o args")))
     assert "pyplay" not in lab_exec("h1", "ls -A /tmp /var/tmp /root /home/deploy")

@@ -60,7 +60,6 @@ def test_logins_that_share_a_home_leave_each_other_alone(home) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["init", "cat"])
 def test_an_unreported_new_program_is_noticed_beside_a_lock(home, name) -> None:
     login = log_in(home, f"{LOCKS}; cat ~/data/value")

@@ -34,7 +34,6 @@ print(json.dumps("fine"))
 """
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("path", sorted(builtin_directory().glob("*.py")), ids=lambda path: path.stem)
 def test_bodies_only_define(path: Path) -> None:
     command = [sys.executable, "-I", "-S", "-c", PROGRAM, str(SOURCE), str(path)]

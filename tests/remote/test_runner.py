@@ -112,7 +112,7 @@ def test_a_call_ends_when_its_child_does_and_what_it_started_lives_on(tmp_path: 
     assert run_module(tmp_path, HEAD + f"os.system('nohup sh {tmp_path}/daemon.sh &')\nprint('{{}}')\n") == {}
     assert not mark.exists()
     (tmp_path / "answered").touch()
-    assert drive(until(mark.exists, 6))
+    assert drive(until(mark.exists))
 
 
 @pytest.mark.long
@@ -202,7 +202,7 @@ def test_a_call_may_be_cancelled_in_the_moment_of_its_start(tmp_path: Path) -> N
                 await asyncio.sleep(pause)  # varies the moment of the cancellation
                 task.cancel()
             assert parse_result(await client.call(builder().build("ping"), {}))["ping"] == "pong"
-            assert await until(lambda: not pids_of(mark), 5)
+            assert await until(lambda: not pids_of(mark))
 
     drive(go())
 
@@ -382,9 +382,9 @@ def test_built_in_modules_run_without_site_packages(tmp_path: Path) -> None:
 
 
 def spinning(tmp_path: Path) -> tuple[str, Any]:
-    """Return a marker to find in the process list, and a module that runs with it for a minute."""
+    """Return a marker to find in the process list, and a module that runs with it until it is killed."""
     mark = f"pyplay-mark-{os.getpid()}-{time.monotonic_ns()}"
-    text = HEAD + f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 60; :', '{mark}'])\n"
+    text = HEAD + f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 900; :', '{mark}'])\n"
     write_module(tmp_path, "spin.py", text)
     return mark, builder(tmp_path).build("spin")
 
@@ -422,8 +422,8 @@ def test_running_modules_end_with_the_runner(tmp_path: Path, how: str) -> None:
         with pytest.raises(HostUnreachable):
             await call
         assert not client.alive
-        assert await until(lambda: not pids_of(mark), 8)
-        assert await until(lambda: not pids_of(client.marker), 8)
+        assert await until(lambda: not pids_of(mark))
+        assert await until(lambda: not pids_of(client.marker))
         await client.close()
         await connector.close()
 
@@ -444,7 +444,7 @@ def test_a_runner_that_stopped_answering_is_lost(tmp_path: Path) -> None:
             os.kill(pid, signal.SIGCONT)
         await client.close()
         await connector.close()
-        assert await until(lambda: not pids_of(client.marker), 8)
+        assert await until(lambda: not pids_of(client.marker))
 
     drive(go())
 
@@ -454,7 +454,7 @@ def test_a_program_leaves_no_directory_when_the_runner_is_killed(tmp_path: Path)
     write_module(
         tmp_path,
         "stay.sh",
-        '#!/bin/sh\necho "$0" > "$(dirname "$0")/../seen-$PPID"; echo $0 >' + f" {tmp_path}/where; sleep 60\n",
+        '#!/bin/sh\necho "$0" > "$(dirname "$0")/../seen-$PPID"; echo $0 >' + f" {tmp_path}/where; sleep 900\n",
     )
 
     async def go() -> None:
@@ -467,7 +467,7 @@ def test_a_program_leaves_no_directory_when_the_runner_is_killed(tmp_path: Path)
         os.kill(min(pids_of(client.marker)), signal.SIGKILL)
         with pytest.raises(HostUnreachable):
             await call
-        assert await until(lambda: not folder.exists(), 10)
+        assert await until(lambda: not folder.exists())
         for leftover in folder.parent.glob("seen-*"):
             leftover.unlink()
         await client.close()
@@ -533,7 +533,7 @@ def run_job(
 
 def final(path: Path) -> dict[str, Any]:
     """Wait for a job's end and return its status."""
-    assert drive(until(lambda: json.loads(path.read_text())["finished"], 15))
+    assert drive(until(lambda: json.loads(path.read_text())["finished"]))
     return json.loads(path.read_text())
 
 

@@ -119,10 +119,10 @@ LEAVES = [
     "sys.meta_path.append(None)",
     "sys.setrecursionlimit(4321)",
     "sys.stdout = open('/dev/null', 'w')",
-    "import threading; threading.Thread(target=lambda: time.sleep(0.3)).start()",
+    "import threading; threading.Thread(target=lambda: time.sleep(3)).start()",
     "import atexit; atexit.register(print)",
-    "os.fork() or (time.sleep(0.3), os._exit(0))",
-    "import subprocess; subprocess.Popen(['sleep', '0.3'])",
+    "os.fork() or (time.sleep(3), os._exit(0))",
+    "import subprocess; subprocess.Popen(['sleep', '3'])",
     "KEPT.append(b'x' * (20 << 20))",
     "seen['text'] = 'x' * (1 << 17)",
     "module.fail('no')",
@@ -219,7 +219,7 @@ def test_each_call_keeps_a_copy_of_its_own(tmp_path: Path, name: str) -> None:
 @pytest.mark.long
 def test_a_hanging_call_blocks_no_other_and_can_be_ended(tmp_path: Path) -> None:
     started = tmp_path / "started"
-    hang = f"open('{started}', 'w').close(); time.sleep(60)"
+    hang = f"open('{started}', 'w').close(); time.sleep(900)"
 
     async def go() -> None:
         module = probe(tmp_path)

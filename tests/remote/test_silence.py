@@ -55,7 +55,7 @@ async def start_pipeline(client, session, folder: Path, line: str):
     """Start `line`, with a call sent ahead that would make the file `ahead`. Return the calls and their answers."""
     calls = [shell(client, folder, line), shell(client, folder, "touch ahead")]
     answers = asyncio.gather(session.send(calls[0], HEAD), session.send(calls[1], AHEAD), return_exceptions=True)
-    assert await until((folder / "began").exists, 30)
+    assert await until((folder / "began").exists)
     return calls, answers
 
 
@@ -72,7 +72,7 @@ def test_a_command_outlives_its_controller_and_nothing_follows_it(tmp_path: Path
                 session._abandon(HostUnreachable("h", "h", "silent"))
             (tmp_path / "go").touch()
             assert await session._process.wait() in (0, -1)  # the shell in front of the Runner may get SIGHUP
-            assert await until((tmp_path / "ended").exists, 30)
+            assert await until((tmp_path / "ended").exists)
             assert isinstance((await answers)[0], HostUnreachable)
 
     drive(go())
@@ -125,10 +125,10 @@ def test_an_interrupt_learns_what_became_of_each_call(tmp_path: Path, trap: str,
             first = shell(client, tmp_path, f"{trap}; touch began; {shell_wait('go')}; touch ended")
             first, second = replace(first, module=replace(first.module, finish=finish)), shell(client, tmp_path, ":")
             answers = asyncio.gather(session.send(first, HEAD), session.send(second, AHEAD), return_exceptions=True)
-            assert await until((tmp_path / "began").exists, 30)
+            assert await until((tmp_path / "began").exists)
             stopped = session.interrupt()
             assert client.alive  # or the next loop item would replace it, and its answers would be lost
-            assert await until(lambda: (first.status.state, second.status.state) == (state, CallState.NOT_STARTED), 30)
+            assert await until(lambda: (first.status.state, second.status.state) == (state, CallState.NOT_STARTED))
             (tmp_path / "go").touch()
             await stopped.wait()
             await session.close()

@@ -110,7 +110,6 @@ def test_a_daemon_that_holds_the_output_is_not_waited_for(run: Callable[..., Any
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("argv", ["exec sleep 900", "exec >&- 2>&-; exec sleep 900"])
 def test_a_program_is_ended_at_its_timeout(run: Callable[..., Any], argv: str) -> None:
     with pytest.raises(process.TimedOut):

@@ -15,7 +15,6 @@ def output(pyplay, line, environment, *words):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("interpreter", ["python3", "/usr/bin/env python3", "{root}/my bin/python3"])
 def test_it_chooses_the_interpreter(pyplay, interpreter):
     pyplay.write({"my bin/python3": f'#!/bin/sh\nCHOSEN=$PYENV_VERSION exec "{sys.executable}" "$@"\n'})
@@ -36,7 +35,6 @@ def test_null_is_written_out(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("action", ["shell", "raw"])
 def test_the_next_task_gets_the_python_that_a_shim_now_chooses(pyplay, action):
     root = pyplay.root

@@ -61,7 +61,6 @@ def call(tmp_path: Path, source: str, given: dict[str, Any], python: Path = PYTH
     return result
 
 
-@pytest.mark.sample(10)
 @pytest.mark.parametrize("python", PYTHONS, ids=lambda path: path.parts[-3])
 def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> None:
     given = {"label": "x", "ports": "80,443", "force": "yes", "inner": {"kind": "a"}, "_ansible_check_mode": True}
@@ -74,7 +73,6 @@ def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> 
     assert result["invocation"]["module_args"]["name"] == "x"
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("given", "word"),
     [
@@ -387,7 +385,6 @@ module.exit_json(
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 def test_facts_are_available_to_modules(tmp_path: Path, python: Path) -> None:
     result = call(tmp_path, FACTS, {}, python)

@@ -9,6 +9,7 @@ import threading
 from typing import TYPE_CHECKING
 
 import pytest
+from waiting import PATIENCE
 
 from pyplay.report.atomic_files import write_atomically
 
@@ -52,7 +53,7 @@ def test_a_pipe_is_written_to(tmp_path: Path) -> None:
     reader = threading.Thread(target=lambda: read.append(pipe.read_text()))
     reader.start()
     write_atomically(pipe, ["text"])
-    reader.join(10)
+    reader.join(PATIENCE)
     assert read == ["text"]
 
 

@@ -159,7 +159,6 @@ def projects():
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(("numbers", "last"), list(projects()))
 def test_no_part_of_a_canary_is_shown_or_stored(pyplay, numbers, last):
     examples = [Example(seed) for seed in numbers]
@@ -224,7 +223,6 @@ RUNS = {
 }
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", seeds(range(8), 24))
 def test_no_canary_is_shown_that_a_command_or_a_plain_run_has_written(pyplay, seed):
     dice, run = random.Random(seed), list(RUNS)[seed % len(RUNS)]

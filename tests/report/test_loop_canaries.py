@@ -76,7 +76,6 @@ def parts_of(text):
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", seeds(range(len(PLACES)), fresh=10))
 def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seed):
     dice = random.Random(seed)
@@ -184,7 +183,6 @@ GENERATED = """
 
 
 @pytest.mark.long
-@pytest.mark.sample(8)
 @pytest.mark.parametrize("verbosity", range(5))
 @pytest.mark.parametrize("reporter", sorted(STDOUT_REPORTERS))
 def test_every_generated_task_passes_every_reporter(pyplay, reporter, verbosity):

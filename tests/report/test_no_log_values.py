@@ -11,7 +11,7 @@ import pytest
 
 from pyplay.base.source.vault import VaultSecret, encrypt
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(4)]
+pytestmark = pytest.mark.long
 
 TOKEN = "kestrel-5521-one"
 APPLY = ("apply", "site.yml", "--auto-approve")

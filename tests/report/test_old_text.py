@@ -114,7 +114,6 @@ ROTATE = "lineinfile: {path: env, regexp: ^KEY=, line: 'KEY={{ word | register_s
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("reporter", ["default", "json"])
 def test_a_plain_run_hides_it_in_a_loop(pyplay, reporter):
     write(pyplay, f"{{{ROTATE}, loop: [1]}}")

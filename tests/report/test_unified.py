@@ -66,7 +66,6 @@ SHAPES = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("shape", SHAPES)
 def test_a_text_that_stalls_difflib_gets_a_true_diff(shape: str) -> None:
     before, after = SHAPES[shape]

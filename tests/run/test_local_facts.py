@@ -34,7 +34,6 @@ GATHERED = "[{'db': 5433}, {'db': 5433}, {'db': 5433}, False]"
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("command", "compat"),
     [

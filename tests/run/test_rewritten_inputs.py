@@ -186,7 +186,6 @@ def shown_by(command: Sequence[str], case: Case, project: CommandLine) -> str:
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", CASES)
 def test_a_run_uses_this_content(name: str, pyplay: CommandLine) -> None:
     assert shown_by(PYPLAY, CASES[name], pyplay) == CASES[name].shown

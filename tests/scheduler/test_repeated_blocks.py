@@ -36,7 +36,6 @@ def failures(done):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("strategy", STRATEGIES)
 def test_each_item_has_its_condition_rescue_and_always(pyplay, run, strategy):
     done = run(
@@ -59,7 +58,6 @@ def test_each_item_has_its_condition_rescue_and_always(pyplay, run, strategy):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("strategy", STRATEGIES)
 def test_only_the_hosts_that_need_it_begin_again_and_no_failure_is_counted(pyplay, run, strategy):
     done = run(
@@ -189,7 +187,6 @@ def test_tags_select_and_list_the_tasks_in_the_block(pyplay, run):
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("strategy", STRATEGIES)
 @pytest.mark.parametrize("lists", [("yz", "xyz"), ("xyz", "zyx"), ("xyx", "yxxy")])
 def test_each_host_keeps_the_order_of_its_items(pyplay, run, lists, strategy):
@@ -315,7 +312,6 @@ def test_a_plan_shows_a_retried_block_once_and_its_apply_repeats_it(pyplay, run)
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("is_ready", [False, True])
 def test_an_apply_waits_for_what_the_plan_has_not_found(pyplay, run, is_ready):
     tasks = f"""
@@ -351,7 +347,6 @@ def test_an_attempt_of_an_apply_runs_its_lookups_afresh(pyplay, run):
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("when", "items", "left"), [("true", "[x]", ["x"]), ("path is not exists", "[x, y]", ["x", "y"])]
 )

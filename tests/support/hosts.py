@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from embedded_hosts import USER, EmbeddedHost, Fleet, HostRules
-from waiting import SkippingLoop
+from waiting import PATIENCE, SkippingLoop
 
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.local import LocalConnection
@@ -48,7 +48,7 @@ PYTHONS = _pythons()
 OLDEST_AND_NEWEST = PYTHONS[:: max(1, len(PYTHONS) - 1)]
 
 
-def drive(coroutine: Coroutine[object, object, object], seconds: float = 60) -> object:
+def drive(coroutine: Coroutine[object, object, object], seconds: float = PATIENCE) -> object:
     """Run a test's coroutine to its end, in a loop of its own."""
     with asyncio.Runner(loop_factory=SkippingLoop) as runner:
         return runner.run(asyncio.wait_for(coroutine, seconds))
@@ -153,9 +153,9 @@ def write_module(folder: Path, name: str, text: str) -> Path:
     return path
 
 
-async def until(condition: object, seconds: float = 10) -> bool:
+async def until(condition: object) -> bool:
     """Wait until `condition()` holds; returns whether it does."""
-    for _ in range(int(seconds / 0.05)):
+    for _ in range(PATIENCE * 20):
         if condition():
             return True
         await asyncio.sleep(0.05)

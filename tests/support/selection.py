@@ -1,20 +1,14 @@
-"""Which tests a run takes, by their markers alone. Every function runs; a table whose cases are costly is sampled.
-
-A sample has every case that is new or changed since the baseline, and those of the others whose turn it is.
-"""
+"""Which tests a run takes. That depends only on their markers and names; see `docs/internals/testing.md`."""
 
 from __future__ import annotations
 
 import hashlib
-from collections import Counter, defaultdict
+from collections import Counter
 
-from baseline import baseline_cases, has_baseline
-from case_digests import digest_of_values
+import pytest
 
 COSTLY = ("long", "lab", "parity")
 SEARCHED = ("generated", "hypothesis", "sweep")  # hypothesis marks its tests itself
-USUAL_STEP = 32
-COMMITS_PER_TURN = 200  # the most that land at once, so that no turn is skipped
 
 
 def function_of(node_id):
@@ -26,61 +20,31 @@ def draw(seed, node_id):
     return int.from_bytes(hashlib.sha256(f"{seed} {node_id}".encode()).digest()[:8]) / 2**64
 
 
-def step_of(item):
-    """Return the number of the marker `sample`, or None if there is no such marker or number."""
-    match getattr(item.get_closest_marker("sample"), "args", ()):
-        case [int(step)] if step > 0:
-            return step
-    return None
+def mark_full_cases(cases):
+    """Mark as `full` the cases of one function that `full_cases` names, or that `gate_cases` does not name."""
+    names = [case.name.partition("[")[2].removesuffix("]") for case in cases]
+    for marker_name, is_full_if_named in ("full_cases", True), ("gate_cases", False):
+        marker = cases[0].get_closest_marker(marker_name)
+        if marker is None:
+            continue
+        if unknown := sorted(set(marker.args).difference(names)):
+            pytest.fail(f"{function_of(cases[0].nodeid)}: {marker_name} names no case with {unknown}", pytrace=False)
+        for case, name in zip(cases, names, strict=True):
+            if (name in marker.args) == is_full_if_named:
+                case.add_marker(pytest.mark.full)
 
 
-def _step(item):
-    return step_of(item) or (USUAL_STEP if any(map(item.get_closest_marker, COSTLY)) else 1)
+def shard(text):
+    """Return the number and the count of a shard that is written as in `2/4`."""
+    number, count = map(int, text.split("/"))
+    if not 1 <= number <= count:
+        raise ValueError(text)
+    return number, count
 
 
-def tables(items):
-    """Return the cases of each function, without the heavy ones."""
-    by_function = defaultdict(list)
-    for item in items:
-        if not item.get_closest_marker("heavy"):
-            markers = tuple(filter(item.get_closest_marker, COSTLY))  # separate runs take these
-            by_function[function_of(item.nodeid), markers].append(item)
-    return list(by_function.values())
-
-
-def is_sampled(table):
-    return len(table) > 1 and any(_step(item) > 1 for item in table)
-
-
-def is_due(digest, step, turn):
-    """Whether an old case runs in this turn. It does once in `step` turns, whatever happens to the other cases."""
-    return (int(digest, 16) + turn) % step == 0
-
-
-def _sample(table, turn, old):
-    """Return the cases that are new, changed or due. If there is none, the cases take turns at being the only one.
-
-    If the `old` cases are unknown, none counts as new.
-    """
-    chosen = []
-    for item in table:
-        digest = digest_of_values(item)
-        if (old is not None and digest not in old) or is_due(digest, _step(item), turn):
-            chosen.append(item)
-    return chosen or [table[turn % len(table)]]
-
-
-def sampled(items, commits, root, *, whole=False):
-    """Return the items that run when the history of the checkout at `root` has that many `commits`.
-
-    With `whole`, only the sweeps are sampled, and the heavy tests run too.
-    """
-    files = {table[0].path for table in tables(items) if is_sampled(table)}
-    old = baseline_cases(root, files) if files and has_baseline(root) else None
-    chosen = set()
-    for table in tables(items):
-        chosen.update(_sample(table, commits // COMMITS_PER_TURN, old) if is_sampled(table) else table)
-    return [item for item in items if item in chosen or (whole and not item.get_closest_marker("sweep"))]
+def in_shard(items, number, count):
+    """Return the items of one of `count` shards. A function's name decides, so its cases share their fixtures."""
+    return [item for item in items if int(draw("shard", function_of(item.nodeid)) * count) == number - 1]
 
 
 def searched(items, seed):

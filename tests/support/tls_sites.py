@@ -78,4 +78,4 @@ def _wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
             return False
         return True
 
-    assert wait_until(listens, 30), "nginx does not listen"
+    assert wait_until(listens), "nginx does not listen"

@@ -12,7 +12,11 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
-def wait_until(condition: Callable[[], object], seconds: float = 60) -> bool:
+PATIENCE = 60
+"""The seconds after which every wait gives up. What a test expects to be killed must live much longer than this."""
+
+
+def wait_until(condition: Callable[[], object], seconds: float = PATIENCE) -> bool:
     """Whether `condition()` becomes true within `seconds`. Coroutines use `hosts.until`."""
     end, pause = time.monotonic() + seconds, 0.01
     while not condition():
@@ -24,9 +28,9 @@ def wait_until(condition: Callable[[], object], seconds: float = 60) -> bool:
 
 
 def shell_wait(*paths: Path | str) -> str:
-    """Return a shell command that waits until one of `paths` exists, or for about 30 seconds."""
+    """Return a shell command that waits until one of `paths` exists, or for at least `PATIENCE` seconds."""
     exists = " || ".join(f"test -e {path}" for path in paths)
-    return f"for _ in $(seq 1500); do {exists} && break; sleep 0.02; done"
+    return f"for _ in $(seq {PATIENCE * 50}); do {exists} && break; sleep 0.02; done"
 
 
 def wait_for_age(path: Path, nanoseconds: int) -> None:

@@ -107,7 +107,7 @@ class Handler(BaseHTTPRequestHandler):
             self.answer(200, archive())
         else:
             if what == "slow":
-                time.sleep(1.2)  # the client under test has a real timeout
+                time.sleep(3)  # the client under test has a real timeout of one second
             tls = self.connection if isinstance(self.connection, ssl.SSLSocket) else None
             told = {
                 "method": self.command,

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from starts import run_command
-from waiting import wait_until
+from waiting import PATIENCE, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -79,7 +79,7 @@ def endpoint(tmp_path: Path) -> Iterator[str]:
         yield address_in(tmp_path / "moto.log")
     finally:
         server.terminate()
-        server.wait(10)
+        server.wait(PATIENCE)
         log.close()
 
 
@@ -88,7 +88,7 @@ def address_in(log: Path) -> str:
     if found is None:
         return ""
     try:
-        with urllib.request.urlopen(found[0] + "/moto-api/", timeout=5):
+        with urllib.request.urlopen(found[0] + "/moto-api/", timeout=PATIENCE):
             return found[0]
     except urllib.error.URLError:
         return ""
@@ -108,7 +108,7 @@ def machines(tmp_path: Path) -> Iterator[tuple[Path, list[int]]]:
         yield tmp_path / "hosts", [int(port) for port in re.findall(r"ansible_port=(\d+)", inventory)]
     finally:
         hosts.stdin.close()
-        hosts.wait(10)
+        hosts.wait(PATIENCE)
         hosts.stdout.close()
 
 

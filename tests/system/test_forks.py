@@ -46,6 +46,6 @@ def test_one_host_after_the_other(tmp_path: Path, strategy: str) -> None:
 
 @pytest.mark.long
 def test_with_more_they_run_concurrently(tmp_path: Path) -> None:
-    meet = "echo begin >> log; for n in $(seq 300); do [ $(wc -l < log) -ge 3 ] && exit 0; sleep 0.1; done; exit 1"
+    meet = "echo begin >> log; for n in $(seq 600); do [ $(wc -l < log) -ge 3 ] && exit 0; sleep 0.1; done; exit 1"
     task = f"    - ansible.builtin.shell: {meet}\n      args: {{chdir: '{{{{ playbook_dir }}}}'}}\n"
     assert log_of(tmp_path, "- hosts: all\n  gather_facts: false\n  tasks:\n" + task, 3) == ["begin"] * 3

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 
 import pytest
 from clusters import EXAMPLES, cluster_with
-from waiting import wait_until
+from waiting import PATIENCE, wait_until
 
 pytestmark = pytest.mark.lab
 SERVER, CONTROLLER = "198.19.255.1", "198.19.255.2"
@@ -95,5 +95,5 @@ def test_nginx_converges_after_the_loss_of_a_worker(lab):
         again = lab.pyplay(*site)
     assert {host: counts["changed"] for host, counts in again.recap.items()} == {"h1": 0, "h2": 0}
     for host in "h1", "h2":
-        with urllib.request.urlopen(f"http://{lab.address(host)}/", timeout=10) as answer:
+        with urllib.request.urlopen(f"http://{lab.address(host)}/", timeout=PATIENCE) as answer:
             assert f"This is {host}." in answer.read().decode()

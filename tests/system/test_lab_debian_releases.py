@@ -2,7 +2,7 @@
 
 import pytest
 
-pytestmark = [pytest.mark.lab, pytest.mark.sample(1), pytest.mark.usefixtures("h3_is_reset_afterwards")]
+pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")]
 HOST = "h3"
 WARNING = "does not read /etc/sysctl.conf at boot"
 

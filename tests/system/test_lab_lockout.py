@@ -89,7 +89,6 @@ def test_the_own_home_gets_a_warning_and_nothing_in_it_counts_as_left(lab, run):
 @pytest.mark.parametrize(
     "command", [(*APPLY, "--prune"), ("undo", "last", "--auto-approve"), ("rollback", "--auto-approve")]
 )
-@pytest.mark.sample(1)
 def test_any_removal_that_ends_the_login_fails(lab, run, command):
     def release(tasks):
         lab.write("site.yml", f"- {{hosts: all, gather_facts: false, tasks: [{{ping: }}, {tasks}]}}")

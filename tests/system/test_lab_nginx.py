@@ -7,6 +7,7 @@ import urllib.request
 from pathlib import Path
 
 import pytest
+from waiting import PATIENCE
 
 pytestmark = pytest.mark.lab
 EXAMPLE = Path(__file__).parents[2] / "examples" / "nginx"
@@ -14,7 +15,7 @@ WEB = "[web]\nh1\nh2\n"
 
 
 def page(address: str) -> str:
-    with urllib.request.urlopen(f"http://{address}/", timeout=10) as answer:
+    with urllib.request.urlopen(f"http://{address}/", timeout=PATIENCE) as answer:
         return answer.read().decode()
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from waiting import PATIENCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -127,7 +128,7 @@ def test_tasks_can_use_a_forwarded_port(lab) -> None:
         words = f"-R 18080:127.0.0.1:{server.getsockname()[1]}"
         play = ID.format(command="bash -c 'head -1 </dev/tcp/127.0.0.1/18080'", more="")
         run = lab.play(play, inventory=inventory(lab, port=22, words=words))
-        greeter.join(1)
+        greeter.join(PATIENCE)
     assert "said from the controller" in run.out, run.out + run.err
 
 

@@ -102,7 +102,7 @@ def end_command(lab, host: str) -> None:
 
 def test_nothing_is_left_after_the_controller_is_killed(lab) -> None:
     process = lab.start("-i", lab.inventory(), str(lab.write("site.yml", DAEMON)))
-    assert wait_until(lambda: all("sleep 982" in lab.exec(host, OURS) for host in ("h1", "h2")), 20)
+    assert wait_until(lambda: all("sleep 982" in lab.exec(host, OURS) for host in ("h1", "h2")))
     process.send_signal(signal.SIGKILL)
     process.wait()
     for host in ("h1", "h2"):
@@ -112,7 +112,7 @@ def test_nothing_is_left_after_the_controller_is_killed(lab) -> None:
 
 def test_nothing_is_left_on_a_host_that_was_cut_off(lab) -> None:
     process = lab.start("-i", lab.inventory(), str(lab.write("site.yml", DAEMON)))
-    assert wait_until(lambda: "sleep 982" in lab.exec("h1", OURS), 20)
+    assert wait_until(lambda: "sleep 982" in lab.exec("h1", OURS))
     try:
         lab("cut", "h1")
         end_command(lab, "h1")

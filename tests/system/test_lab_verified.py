@@ -31,7 +31,6 @@ def run(lab, command, code=0):
     return done.out
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", seeds(range(2), 10))
 def test_after_packages_are_dropped_from_a_list_the_host_has_what_a_fresh_one_gets(lab, seed):
     dice = random.Random(seed)

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from starts import run_command
+from waiting import PATIENCE
 
 ROOT = Path(__file__).parents[2]
 
@@ -61,7 +62,7 @@ def test_each_option_of_reboot(tmp_path: Path) -> None:
         )
     finally:
         hosts.stdin.close()
-        hosts.wait(10)
+        hosts.wait(PATIENCE)
         hosts.stdout.close()
     assert done.returncode == 0, done.stdout + done.stderr
     assert (tmp_path / "log").read_text().splitlines() == [

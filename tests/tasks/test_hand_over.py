@@ -69,7 +69,6 @@ def test_without_a_core_the_run_is_refused_before_any_host_is_touched(pyplay) ->
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "tasks",
     [
@@ -89,7 +88,6 @@ def test_no_host_chooses_the_program(pyplay, tasks) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("name", "problem"), [("absent", "is not a program"), ("links/ansible-playbook", "is a link to pyplay")]
 )

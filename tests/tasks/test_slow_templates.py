@@ -9,6 +9,7 @@ import time
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from waiting import PATIENCE
 
 from pyplay.base.blocking import NotAhead, must_not_block, refuse_ahead, require_thread, without_blocking
 from pyplay.base.config.settings import Settings
@@ -78,11 +79,10 @@ def stoppable(text: str) -> tuple[Callable[[], Any], Callable[[], Awaitable[None
         while running:  # noqa: ASYNC110  # set by a thread
             await asyncio.sleep(0.01)
 
-    return call, lambda: asyncio.wait_for(ended(), 20)
+    return call, lambda: asyncio.wait_for(ended(), PATIENCE)
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("text", ENDLESS.values(), ids=ENDLESS)
 def test_an_endless_template_leaves_the_loop_and_is_stopped(text: str) -> None:
     call, ended = stoppable(text)

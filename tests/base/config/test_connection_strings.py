@@ -31,7 +31,6 @@ def test_paths_and_urls_stay(text):
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
 @pytest.mark.parametrize("text", ["password='sesame", "password=open sesame", "pasword=sesame"])
 def test_a_malformed_string_is_refused_without_its_password(pyplay, text):
     pytest.importorskip("psycopg")

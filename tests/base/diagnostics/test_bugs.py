@@ -57,7 +57,6 @@ BROKEN = """
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("more", "traceback"), [([], False), (["-vvv"], True)])
 def test_a_bug_is_reported(tmp_path: Path, more: list[str], traceback: Any) -> None:
     (tmp_path / "site.yml").write_text("- hosts: localhost\n  gather_facts: false\n  tasks:\n    - debug:\n")

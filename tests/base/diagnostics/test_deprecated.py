@@ -192,7 +192,6 @@ def outside(case: Run, commands: dict[str, list[str]], directory: Path) -> list[
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("case", RUNS, ids=lambda case: f"{case.code} {case.ours[0]}")
 def test_a_deprecated_spelling_outside_of_tasks_is_accepted_with_a_warning(case: Run, tmp_path: Path) -> None:
     told = outside(case, OURS, tmp_path)

@@ -24,7 +24,6 @@ SHOW = (
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("name", "content"),
     [

@@ -62,7 +62,6 @@ def test_the_default_takes_a_file_of_100_megabytes(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
 @pytest.mark.parametrize("keywords", ["", "register: said", "register: {said: _task.result}"])
 def test_results_that_no_variable_holds_do_not_count(pyplay: CommandLine, keywords: str) -> None:
     done = pyplay.play(f"- {{command: seq 6000, {keywords}}}\n" * 8, PYPLAY_MAX_HOST_DATA="1")

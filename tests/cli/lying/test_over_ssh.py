@@ -546,7 +546,6 @@ def test_fetch_never_replaces_the_directory_that_it_fills(site: Site, src: str, 
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("claim", ["missing", "failed"])
 def test_a_host_does_not_choose_the_dest_in_the_result_of_fetch(site: Site, claim: str) -> None:
     site.lie(f"result.update({claim}=True, dest='/etc/passwd', file='/etc/passwd')")
@@ -570,7 +569,6 @@ def test_a_login_cannot_send_rsync_elsewhere(site: Site, login: str) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["ansible_user", "ansible_ssh_user"])
 def test_a_user_that_the_play_chose_is_recorded(site: Site, name: str) -> None:
     play = f"- hosts: demo2\n  gather_facts: false\n  vars: {{{name}: chosen}}\n  tasks:\n"

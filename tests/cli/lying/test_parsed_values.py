@@ -64,7 +64,6 @@ def test_a_computed_name_cannot_turn_an_option_off(value: Any) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "task",
     [
@@ -99,7 +98,6 @@ def test_a_user_may_set_an_option_from_a_mapping_of_their_own(pyplay: CommandLin
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "task",
     [
@@ -130,7 +128,6 @@ def test_a_variable_may_have_the_name_of_a_key_that_reporters_read(pyplay: Comma
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("said", "task", "message"),
     [
@@ -161,7 +158,6 @@ def test_depth_does_not_multiply_what_is_shown() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("said", "task", "message"),
     [

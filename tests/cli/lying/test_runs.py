@@ -326,7 +326,6 @@ def test_a_lookup_takes_no_option_from_a_fact_in_a_loop_or_in_a_copy(pyplay: Com
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("directory", ["jösé", "a b"])
 def test_a_local_interpreter_may_be_in_any_directory(pyplay: CommandLine, directory: str) -> None:
     (pyplay.root / directory).mkdir()

@@ -41,7 +41,6 @@ def run(pyplay: CommandLine, code: str, task: str, **environment: str) -> str:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "task",
     [
@@ -62,7 +61,6 @@ def test_facts_that_the_module_does_not_name_have_the_lowest_precedence(pyplay: 
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("code", "task"),
     [

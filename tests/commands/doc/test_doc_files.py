@@ -64,7 +64,6 @@ def tree(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("words", "shown"),
     [

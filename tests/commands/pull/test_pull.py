@@ -90,7 +90,6 @@ def test_purge_removes_only_a_checkout(pyplay, origin):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("path", "is_kept"), [("credentials/admin", True), ("__pycache__/plugin.pyc", False)])
 def test_purge_keeps_what_the_run_wrote(pyplay, origin, path, is_kept):
     task = f"shell: 'mkdir $(dirname {path}); touch {path}'"

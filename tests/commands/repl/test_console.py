@@ -84,7 +84,6 @@ def test_completion_history_and_interrupts_on_a_terminal(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("line", "code"), [("!true", 0), ("!false", 2), ("cd nowhere", 1), ("quit", 0)])
 def test_piped_lines_exit_as_the_first_that_fails(pyplay, line, code):
     assert pyplay("console", "-i", "one,", "-c", "local", stdin=f"{line}\nping").code == code

@@ -281,7 +281,7 @@ def test_a_second_interrupt_does_not_wait_for_a_frozen_worker(run, logged, add_w
         process.send_signal(signal.SIGINT)
         assert not wait_until(process.poll, 2)
         process.send_signal(signal.SIGINT)
-        has_exited = wait_until(process.poll, 20)
+        has_exited = wait_until(process.poll)
         os.killpg(worker.pid, signal.SIGCONT)
         (run.root / "go").touch()
         printed = process.communicate()[0]

@@ -24,7 +24,6 @@ def test_a_case_gives_the_same_results(case, cluster, tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 def test_workers_see_rewritten_variable_files_as_the_pool_does(cluster, pyplay):
     pyplay.write({
         "host_vars/h1.yml": "v: old", "host_vars/h2.yml": "v: old", "a.yml": "w: old",

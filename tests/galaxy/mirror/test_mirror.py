@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 import pytest
 from starts import run_command
 from tls_sites import NGINX, served, served_by_nginx
+from waiting import PATIENCE
 
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.mirror.address import read_address, read_archive_name
@@ -253,7 +254,7 @@ def get(site: tuple[str, ssl.SSLContext, Path], path: str, **headers: str) -> tu
     words = {name.replace("_", "-"): value for name, value in headers.items()}
     try:
         with urllib.request.urlopen(
-            urllib.request.Request(site[0] + path, headers=words), context=site[1], timeout=20
+            urllib.request.Request(site[0] + path, headers=words), context=site[1], timeout=PATIENCE
         ) as answer:
             return answer.status, dict(answer.headers), answer.read()
     except urllib.error.HTTPError as error:

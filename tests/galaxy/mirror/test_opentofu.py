@@ -52,7 +52,6 @@ def build(project, entry, *words, code=0):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("place", [".tofurc", ".config/opentofu/tofurc"])
 def test_both_registries_with_opentofus_settings_and_any_content_type(project, registry, place):
     (project.root / ".tofurc").unlink()

@@ -252,7 +252,6 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
         registry(origin.site).versions(DEMO)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("changes", "why"),
     [
@@ -332,7 +331,6 @@ def test_hostile_documents_of_a_registry(origin: OriginRegistry, text: str, why:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("platforms", [{}, {"platforms": None}, {"platforms": {}}, {"platforms": [None]}])
 def test_a_registry_need_not_list_platforms_and_may_have_odd_entries(
     origin: OriginRegistry, tmp_path: Path, platforms: dict[str, Any]
@@ -524,7 +522,6 @@ def test_a_mirror_is_built_from_another_mirror_and_from_zips(site: TlsSite, tmp_
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("change", "why"),
     [

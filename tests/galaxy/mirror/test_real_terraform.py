@@ -136,7 +136,6 @@ def test_a_build_from_a_registry_serves_terraform(
         assert (code, installed(work, "1.0.0")) == (0, True), said
 
 
-@pytest.mark.sample(4)
 @EDGE_SITES
 @pytest.mark.parametrize(
     ("hashes", "fits"),

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from tls_site import certificate
+from waiting import PATIENCE
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -53,5 +54,5 @@ def test_where_it_listens(tmp_path: Path, bind: str, answer: str) -> None:
             port = int(line.strip().rstrip("/").rpartition(":")[2])
             socket.create_connection((bind.rpartition(":")[0].strip("[]"), port), 10).close()
         process.send_signal(signal.SIGINT)
-        process.communicate(timeout=30)
+        process.communicate(timeout=PATIENCE)
     assert answer in line

@@ -36,7 +36,6 @@ def test_version_and_doctor_say_so(installed):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("files", "site"),
     [

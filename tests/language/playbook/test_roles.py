@@ -24,7 +24,6 @@ def names(roles: list[Role]) -> list[str]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("action", ["import_role", "include_role"])
 def test_a_role_s_name_may_be_written_like_an_item_of_roles(pyplay, action: str) -> None:
     tasks = f"[{action}: {{name: {{role: r, word: yes-it-ran}}}}, {action}: {{name: {{name: r, when: false}}}}]"

@@ -32,7 +32,6 @@ def playbooks() -> dict[str, Any]:
 
 # `rows` adds `pytest.mark.lab` to the cases that need a real host.
 @pytest.mark.long
-@pytest.mark.sample(38)
 @pytest.mark.parametrize("case", rows(playbooks()))
 def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
     def changes() -> list[Any]:

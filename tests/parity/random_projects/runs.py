@@ -12,6 +12,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from agreed import Comparison, rules
+from random_projects import compare
 from random_projects.compare import Difference, first_difference, read
 from random_projects.documented import documented
 from random_projects.old_release import comparable, documented_for_old
@@ -98,7 +100,7 @@ class Pair:
         shebang = (Path(oracle) / "ansible-playbook").read_text(encoding="utf-8").partition("\n")[0]
         self.core = Server(shebang.removeprefix("#!").strip(), "core", directory, CHEAPER_CORE)
         self.pyplay = Server(sys.executable, "pyplay", directory, {"PYPLAY_COMPAT": "2.16"} if old else {})
-        self._old = old
+        self._oracle, self._old = oracle, old
         self._cache = cache or directory / "cache"
         self._cache.mkdir(parents=True, exist_ok=True)
 
@@ -121,9 +123,15 @@ class Pair:
 
     def difference(self, project: Project) -> Difference | None:
         """Return where pyplay first differs from ansible-core on `project`."""
-        core, ours = read(*self.expected(project)), read(*self.pyplay.run(project))
+        ours = read(*self.pyplay.run(project))
+        comparison = Comparison(self._oracle, project.texts(), project.arguments, ours, rules(compare, comparable))
+        if comparison.has_agreed:
+            return None
+        core = read(*self.expected(project))
         if self._old:
             core, ours = comparable(core), comparable(ours)
         difference = first_difference(core, ours, ordered=project.ordered)
+        if difference is None:
+            comparison.agrees()
         explain = documented_for_old if self._old else documented
         return difference and replace(difference, documented=explain(project, core, ours))

@@ -25,7 +25,6 @@ from typing import TYPE_CHECKING
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples"))
 
-from baseline import last_release
 from random_modules.draw import POSIX, draw, is_random, modules, picked, specifications
 from random_modules.runs import PLACES, Pair, batches, environment
 from random_projects.applies import drop_failing_tasks, working_project
@@ -34,7 +33,7 @@ from random_projects.file_tasks import file_project
 from random_projects.generate import project
 from random_projects.repeats import with_repeats
 from releases.compare import Finding, Releases
-from releases.install import ROOT, WORKING_TREE, install
+from releases.install import WORKING_TREE, install, last_release
 from seeds import SEED, is_time_up
 from web import web
 
@@ -54,7 +53,7 @@ def _arguments() -> argparse.Namespace:
     parts = ["projects", "applies", *(name for name in modules("local", "lab") if has_posix or name not in POSIX)]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", nargs="*", default=parts, metavar="PART", help="projects, applies, or a module")
-    parser.add_argument("--old", default=last_release(ROOT), help="a git revision; by default, the last release")
+    parser.add_argument("--old", default=last_release(), help="a git revision; by default, the last release")
     parser.add_argument("--new", help="a git revision; by default, the working tree")
     parser.add_argument("--first", type=int, default=1, help="the first seed")
     parser.add_argument("--count", type=int, default=3, help="how many seeds for each generator")

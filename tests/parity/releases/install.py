@@ -56,3 +56,9 @@ def install(revision: str) -> Release:
         subprocess.run([*pip, "-c", "constraints.txt", "."], cwd=release.source, check=True)
         (top / "installed").touch()
     return release
+
+
+def last_release() -> str:
+    """Return the commit of the newest release whose commit the changelog names."""
+    changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
+    return re.findall(r"^## .*, commit (\w+)\)$", changelog, re.MULTILINE)[0]

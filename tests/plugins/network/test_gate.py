@@ -109,7 +109,6 @@ def test_a_change_that_an_action_plugin_makes_by_itself_is_undecided(rack):
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "keywords",
     [
@@ -164,7 +163,6 @@ DOWN, UP = (f"ios_interfaces: {{config: [{{name: {PORT}, enabled: {word}}}]}}" f
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("first", "second", "sent"),
     [(SHUT, UP, ["shutdown", "no shutdown"]), (DOWN, UP, ["shutdown", "no shutdown"]), (UP, DOWN, ["no shutdown", "shutdown"])],

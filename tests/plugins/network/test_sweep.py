@@ -44,7 +44,6 @@ SAMPLE = [
 ]
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "row",
     [

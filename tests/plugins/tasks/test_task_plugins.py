@@ -52,7 +52,6 @@ def test_a_host_name_with_shell_syntax_reaches_no_plugin(project: CommandLine) -
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("login", "refusal"),
     [("root -oProxyCommand=$SHELL", "is not a valid user"), ("root*", "is not a plain name")],
@@ -204,7 +203,6 @@ def test_a_refused_connection_stops_the_run_before_any_task(project: CommandLine
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("setting", "names", "processes"), [
     ("FORKED", "", 1), ("FORKED", "other,where", 2), ("FORKED", "all", 2), ("UNFORKED", "other,where", 1),
 ])  # fmt: skip

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
+pytestmark = pytest.mark.long
 
 QUIET = {"name": "Quiet", "stat": {"path": "."}}
 TASKS = [

@@ -41,7 +41,6 @@ def test_a_stopped_host_keeps_its_facts(pyplay):
     assert read(pyplay, "lb.conf") == "threads 4\nserver web1\nserver web2\nserver web3\n"
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "reader",
     [
@@ -75,7 +74,6 @@ def test_an_undecided_task_does_not_get_a_shorter_list_of_hosts(pyplay):
     assert (applied.code, list(pyplay.root.glob("w/*.peers"))) == (6, []), applied
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("task", "template"),
     [
@@ -96,7 +94,6 @@ def test_the_known_text_of_a_file_is_shown_and_enforced(pyplay, task, template):
     assert (applied.code, read(pyplay, "lb.conf")) == (6, "old\n"), applied
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_a_stopped_host_runs_its_always_tasks_and_no_rescue(pyplay, strategy):
     look = {"stat": {"path": "{{ w }}/{{ me }}.lock"}, "register": "lock"}
@@ -154,7 +151,6 @@ def test_work_on_an_earlier_host_does_not_excuse_an_edited_file(pyplay):
     assert (applied.code, read(pyplay, "web2.conf")) == (6, "edited\n"), applied
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("task", [CONFIGURE, {"raw": "true"}], ids=["module", "raw"])
 def test_a_host_that_returned_is_not_reported_as_unreachable(pyplay, task):
     plan(pyplay, play("web1", task, ignore_unreachable=True), files={"down.web1": ""})

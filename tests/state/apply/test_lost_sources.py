@@ -31,7 +31,6 @@ def pool(site):
     return (site.root / "pool").read_text()
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("path", "text", "broken", "options"),
     [

@@ -179,7 +179,6 @@ def test_a_loop_lists_each_file_once_with_its_whole_change(pyplay, etc):
     assert snapshot(etc) == before
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("line", "keywords"),
     [
@@ -466,7 +465,6 @@ DELEGATED = shell("Both", meeting("{{ inventory_hostname }}", "{{ other }}"), de
 INDEPENDENT = [shell(own, meeting(own, other), depends_on=[]) for own, other in PAIRS]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("tasks", "play"),
     [

@@ -16,7 +16,6 @@ def write(pyplay: Any, *tasks: Any, **play: Any) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("before", "option", "code", "content"),
     [

@@ -52,7 +52,6 @@ def text_of(pyplay, name="stored"):
     return (pyplay.root / name).read_text()
 
 
-@pytest.mark.sample(8)
 @pytest.mark.parametrize("seed", seeds(range(3), fresh=6))
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_task_reads_the_input_that_an_earlier_one_has_changed(pyplay, server, kind, seed):

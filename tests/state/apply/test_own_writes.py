@@ -69,7 +69,6 @@ def test_an_edit_during_a_local_command_stops_the_host(pyplay, kind):
     assert f"{path} changed during the apply" in done.out
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize("kind", KINDS)
 def test_an_edit_at_another_time_has_no_effect(pyplay, kind):
     path, text, tasks = KINDS[kind]
@@ -132,7 +131,6 @@ def test_the_product_of_a_build(pyplay, files, expected):
     assert outcome(pyplay, done := pyplay(*APPLY)) == expected, done
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "tasks",
     [

@@ -46,7 +46,6 @@ def is_shown_as_no_change(step):
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", seeds(range(8), fresh=40))
 def test_what_the_plan_shows_as_no_change_does_not_change(pyplay, seed):
     random, results = Random(seed), []

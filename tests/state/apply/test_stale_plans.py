@@ -27,7 +27,6 @@ def site(pyplay):
     return pyplay
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("variables", ["release=3", "release=3 is_healthy="], ids=["succeeded", "failed"])
 def test_a_newer_apply_makes_a_plan_stale(site, variables):
     site("apply", "site.yml", "--auto-approve", "-e", variables)
@@ -57,7 +56,6 @@ TIMES = {
 }
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("time", TIMES)
 def test_the_time_is_no_input(site, time):
     stamp = {"set_fact": {"stamp": "{{ now().isoformat() }}"}}
@@ -78,7 +76,6 @@ def test_the_place_of_the_checkout_is_no_input(site, tmp_path_factory):
     assert site("apply", "site.plan").code == 0
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("common", "release"),
     [("echo {{ release }} {{ now() }}", 2), ("echo new", 3)],
@@ -101,7 +98,6 @@ SOURCES = {
 }
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("source", SOURCES)
 def test_each_kind_of_input_makes_a_plan_stale(site, source):
     expression, path, text = SOURCES[source]

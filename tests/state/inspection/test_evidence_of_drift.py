@@ -95,7 +95,6 @@ def shell(pyplay, line):
 
 @pytest.mark.needs("setfacl")
 @pytest.mark.parametrize("has_later_file", [False, True])
-@pytest.mark.sample(1)
 def test_a_file_below_a_recursive_acl_is_watched(pyplay, has_later_file):
     pyplay.write({"app/main": "x"})
     acl = {"path": f"{pyplay.root}/app", "entry": "user:nobody:rwx", "state": "present", "recursive": True}
@@ -107,7 +106,6 @@ def test_a_file_below_a_recursive_acl_is_watched(pyplay, has_later_file):
 
 
 @pytest.mark.parametrize("option", ["access_time", "modification_time"])
-@pytest.mark.sample(1)
 def test_an_option_that_no_reading_covers_is_watched_by_repeating_its_call(pyplay, option):
     pyplay.write({"stamp": ""})
     path = f"{pyplay.root}/stamp"
@@ -128,7 +126,6 @@ def test_a_call_that_another_playbook_has_overridden_is_no_drift(pyplay):
 
 
 @pytest.mark.parametrize("is_included", [False, True])
-@pytest.mark.sample(1)
 def test_what_a_command_does_to_the_resource_of_a_skipped_task_is_no_drift(pyplay, is_included):
     copy = {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}}
     other = {"copy": {"dest": f"{pyplay.root}/other", "content": "x"}, "tags": "other"}

@@ -193,7 +193,7 @@ def test_an_interrupted_apply_is_no_unmanaged_change_and_hides_none(pyplay, etc,
     with subprocess.Popen(argv, cwd=pyplay.root, env=pyplay.environ, start_new_session=True, **streams) as process:
         try:
             assert wait_until((pyplay.root / "began").exists)
-            assert wait_until(lambda: "lineinfile" in pyplay("runs", "show", "--json").out, 20)
+            assert wait_until(lambda: "lineinfile" in pyplay("runs", "show", "--json").out)
             os.killpg(process.pid, how)
             process.wait()
         finally:

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(2)]
+pytestmark = pytest.mark.long
 
 SCHEMA = {"name": "Schema", "pyplay.builtin.data": {"input": "{{ item.schema }}"}, "register": "schema"}
 MIGRATE = {"name": "Migrate", "shell": "echo {{ item.name }} >>{{ playbook_dir }}/log", "when": "schema is changed"}

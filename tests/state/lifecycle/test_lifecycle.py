@@ -44,7 +44,6 @@ def test_mistakes_are_reported_together_with_their_locations(pyplay: Any) -> Non
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("words", "code"), [(RUN, 2), (("plan", "site.yml"), 1)])
 def test_a_precondition_is_checked_per_item_before_the_arguments(
     pyplay: Any, words: tuple[str, ...], code: int
@@ -55,7 +54,6 @@ def test_a_precondition_is_checked_per_item_before_the_arguments(
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @BOTH
 def test_a_postcondition_sees_the_result(pyplay: Any, words: tuple[str, ...]) -> None:
     rules = {"postcondition": [{"condition": "self.mode == '0600'", "error_message": "Too open."}]}

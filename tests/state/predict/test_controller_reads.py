@@ -71,7 +71,6 @@ def test_an_apply_reads_what_an_earlier_task_has_written(pyplay, reader, writer,
     assert (pyplay.root / "out").read_text() == "new"
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("reader", READERS)
 def test_a_converged_reader_is_not_listed_after_a_command(pyplay, reader):
     text, tasks = READERS[reader]
@@ -89,7 +88,6 @@ def test_a_preview_shows_the_present_value(pyplay, reader):
     assert "+present" in succeed(pyplay, "plan", "site.yml")
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("reader", sorted(READERS.keys() - {"test-plugin"}))
 def test_no_preview_shows_a_value_that_the_plan_replaces(pyplay, reader):
     text, tasks = READERS[reader]

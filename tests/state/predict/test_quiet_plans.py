@@ -209,7 +209,6 @@ COUNTED = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("title", [*LISTED, *COUNTED])
 def test_a_step_is_left_out_only_if_present_values_speak_for_that(pyplay, title):
     files = {
@@ -231,7 +230,6 @@ def test_a_read_through_a_link_to_a_changing_file_hides_nothing(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.skipif(sys.platform != "linux", reason="plans a user of Linux")
 @pytest.mark.parametrize(("name", "is_listed"), [("pyplay-new", True), ("pyplay-new-2", False)])
 def test_a_command_that_names_a_new_user_hides_nothing(pyplay, name, is_listed):

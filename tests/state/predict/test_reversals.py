@@ -48,7 +48,6 @@ def new_tasks(pyplay):
     }
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(("kind", "serial"), [*((kind, 1) for kind in DRAINS), ("replace", 2)])
 def test_a_drain_and_its_reversal_are_counted(pyplay, kind, serial):
     apply(pyplay, *DRAINS[kind], serial)
@@ -59,7 +58,6 @@ def test_a_drain_and_its_reversal_are_counted(pyplay, kind, serial):
     assert pyplay("plan", *WORDS, "--skip-unchanged", "--exit-code").code == 0
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("kind", ["replace", "added line"])
 def test_the_return_of_a_host_that_was_drained_by_hand_is_new(pyplay, kind):
     apply(pyplay, *DRAINS[kind])

@@ -71,7 +71,6 @@ def test_what_is_as_in_the_last_apply_takes_one_line(applied):
     assert "canary" not in applied("ledger", "pull").out
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("variables", "files", "new"),
     [

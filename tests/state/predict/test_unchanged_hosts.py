@@ -8,7 +8,7 @@ import pytest
 import yaml
 from command_line import LOCAL_HOSTS
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
+pytestmark = pytest.mark.long
 
 HOSTS = f"[web]\nweb1\nweb2\nweb3\n[lb]\nlb1\n{LOCAL_HOSTS}"
 OWN = "{{ playbook_dir }}/{{ inventory_hostname }}.conf"

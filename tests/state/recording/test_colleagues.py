@@ -14,7 +14,7 @@ from waiting import shell_wait, wait_until
 
 from pyplay.ledger.kinds.intent import INTENT
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
+pytestmark = pytest.mark.long
 APPLY = ("apply", "site.yml", "--auto-approve")
 
 

@@ -24,7 +24,6 @@ def test_an_apply_that_loses_its_ledger_says_what_it_has_done(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("handling", ["rescue", "ignore_errors", "failed_when"])
 def test_a_playbook_cannot_recover_from_an_intent_that_was_not_written(pyplay, handling):
     refusal = "BEGIN SELECT RAISE(FAIL, 'no room'); END"

@@ -72,7 +72,6 @@ def site(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("shape", SHAPES)
 def test_deleted_releases_are_forgotten(site, shape):
     site.write(*SHAPES[shape])

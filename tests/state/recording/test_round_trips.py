@@ -12,7 +12,6 @@ from starts import PYPLAY, run_command
 
 pytestmark = [
     pytest.mark.long,
-    pytest.mark.sample(1),
     pytest.mark.skipif(sys.platform != "linux", reason="needs taskset"),
 ]
 APPLY = ("apply", "site.yml", "--auto-approve")

@@ -33,7 +33,6 @@ def apply(site, value, *options):
     return max(re.findall(r"\d{8}-\d{6}-\w+", site("runs", "applied").out))
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("options", "words"),
     [
@@ -64,7 +63,6 @@ def test_an_undo_succeeds_if_the_changes_are_reverted_already(site):
     assert [site(*UNDO, run, "--limit", limit).code for limit in limits] == [0, 0, 0, 0]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("task", "code"),
     [

@@ -52,7 +52,6 @@ IN_ONE_RUN = {
 }
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("plays", IN_ONE_RUN.values(), ids=IN_ONE_RUN)
 def test_the_last_handlers_run_again_after_the_prune(pyplay, plays):
     assert apply(pyplay, plays, "old").code == 0
@@ -81,7 +80,6 @@ EARLIER = {
 }
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("plays", EARLIER.values(), ids=EARLIER)
 def test_an_earlier_failure_prunes_nothing_and_names_the_command_that_goes_on(pyplay, plays):
     assert apply(pyplay, plays, "old").code == 0

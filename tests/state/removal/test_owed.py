@@ -74,7 +74,6 @@ def test_a_whole_undo_ends_the_failure_and_the_handler_of_its_run(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("earlier_task", ["", "    - command: 'true'\n"])
 def test_a_run_that_passes_a_host_by_ends_no_failure(pyplay, earlier_task):
     tasks = "    - {meta: end_host, when: away is defined}\n    - command: 'false'\n"

@@ -74,7 +74,6 @@ def test_a_prune_with_a_limit_keeps_what_the_new_primary_has_yet_to_declare(pypl
     assert run(pyplay, *APPLY, "--limit", "db1")[0] == ["shop"]
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("keywords", [{}, {"when": "inventory_hostname == 'db1'"}], ids=["all nodes", "the primary"])
 def test_a_node_is_destroyed_without_the_accounts_of_the_cluster(pyplay, cluster, keywords):
     cluster(**keywords)

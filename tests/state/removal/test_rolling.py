@@ -130,7 +130,6 @@ def test_a_host_that_was_only_drained_returns_to_service(site):
     assert site.run(*DRAINING) == "out a, in a"
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("failing", "contents", "second"),
     [
@@ -251,7 +250,6 @@ ASK = {"name": "Ask", "command": "sh -c 'echo 2'", "register": "answer", "change
 NOTE = {"set_fact": {"major": "{{ answer.stdout }}"}}
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("tasks", "word"),
     [
@@ -279,7 +277,6 @@ def test_a_handler_gets_its_variables_from_an_include_that_a_fact_names(site):
     assert site.run(*DRAINING) == "out a, 2, in a"
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("tasks", "word", "problem"),
     [
@@ -357,7 +354,6 @@ EARLIER = {
 }
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "plays",
     [
@@ -448,7 +444,6 @@ def test_the_tasks_of_includes_are_listed_and_checked_before_an_undo(site):
     assert site.run(*DRAINING, "-e", "expected=1") == "out a, restart a"
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("task", "handler"),
     [({"name": "Configure {{ user }}"}, "Restart"), ({"notify": "Restart webshop"}, "Restart webshop")],
@@ -512,7 +507,6 @@ def test_the_status_is_clean_after_a_killed_undo_is_repeated(site):
     assert [row["states"] for row in rows] == [["reverted"]] * 3
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("command", [UNDO, DRAINING, ("destroy", "site.yml", "--auto-approve")], ids=" ".join)
 def test_a_host_that_is_unreachable_at_the_preview_blocks_no_other(site, command):
     link = f"ansible_ssh_executable={site.root}/ssh ansible_python_interpreter={sys.executable}"
@@ -538,7 +532,6 @@ def test_a_prune_in_the_batch_skips_a_handler_by_its_condition_without_a_warning
     assert (site.contents("extra"), "pending" in site.out) == ("---", False), site.out
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("later", [[], [LATER]], ids=["in the batch", "in the next apply"])
 def test_a_handler_that_needs_a_pruned_file_does_not_stop_the_rollout(site, later):
     handlers = [{"name": "Compile", "listen": "Restart", "command": "cat {{ playbook_dir }}/" + ME + ".extra"}]
@@ -606,7 +599,6 @@ def start_with_login_file(site, handler):
     site.pyplay.write({"strict": ""})
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("command", "code", "contents"),
     [
@@ -627,7 +619,6 @@ def test_a_lockout_stops_the_batches_of_an_undo_or_prune(site, command, code, co
     assert site.contents("extra") == contents
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("command", [UNDO, (*UNDO, "--run-handlers"), DESTROY], ids=" ".join)
 def test_a_handler_that_fixes_the_login_runs_over_the_open_connection(site, command):
     start_with_login_file(site, {"command": "touch {{ playbook_dir }}/" + ME + ".fixed"})

@@ -26,7 +26,6 @@ def apply(pyplay, *tasks):
     return done.out
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("applied", "by_hand", "expected"),
     [
@@ -60,7 +59,6 @@ def test_capabilities_that_a_new_owner_has_ended_are_named(pyplay, file):
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file away")
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("owner", "change", "is_lost"),
     [(0, {"owner": "daemon"}, True), (1, {"mode": "0755"}, True), (0, {"mode": "0755"}, False)],

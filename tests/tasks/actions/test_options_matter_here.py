@@ -37,7 +37,6 @@ def outcome(top: Path, call: tuple[str, dict[str, Any], Files], options: dict[st
 
 
 @pytest.mark.long
-@pytest.mark.sample(10)
 @pytest.mark.parametrize(
     ("call", "option", "value", "shown"),
     ACTION_ROWS,

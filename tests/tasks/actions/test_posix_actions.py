@@ -41,7 +41,6 @@ def test_rsync_may_find_the_user_by_itself(bench: Bench) -> None:
     assert words(bench, "synchronize: {src: /a, dest: /b, set_remote_user: false}", **SSH).endswith(" /a 10.0.0.5:/b")
 
 
-@pytest.mark.sample(2)
 @pytest.mark.usefixtures("rsync")
 @pytest.mark.parametrize(
     ("options", "variables", "ssh", "path", "ends"),

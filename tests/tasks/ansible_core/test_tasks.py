@@ -47,7 +47,6 @@ def processes_in(directory: Path) -> list[str]:
     return found
 
 
-@pytest.mark.sample(2)
 @both
 def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core, tmp_path_factory) -> None:
     pyplay.write({
@@ -122,7 +121,6 @@ def test_a_login_that_finds_python_2_hands_over_to_the_core_that_fits(pyplay) ->
 
 
 @needs_new
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("deed", "reason"),
     [
@@ -180,7 +178,6 @@ def test_a_run_waits_for_a_process_that_has_sent_its_result_but_not_yet_exited(p
     assert (processes_in(pyplay.root), (pyplay.root / "exited").exists()) == ([], True)
 
 
-@pytest.mark.sample(2)
 @both
 def test_core_gets_options_settings_and_plugins_and_its_words_are_shown(pyplay, core) -> None:
     pyplay.write({
@@ -249,7 +246,6 @@ def test_a_killed_run_leaves_no_rendered_template(pyplay) -> None:
         assert (list(Path(temporary).rglob("app.j2")), (pyplay.root / "app").read_text()) == ([], "text")
 
 
-@pytest.mark.sample(2)
 @both
 def test_ctrl_c_leaves_nothing_running_and_the_run_can_be_resumed(pyplay, core) -> None:
     words = project(

@@ -306,7 +306,6 @@ def slow_login() -> HostUnreachable:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("error", [silence(), slow_login()])
 def test_a_host_that_times_out_under_load_is_tried_once_more(network: Network, error: Exception) -> None:
     """With many hosts on a slow machine, starting too many at once must not make any of them unreachable."""

@@ -150,7 +150,6 @@ WORDS: list[tuple[str, dict[str, Any], str]] = [
 ]  # fmt: skip
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(("kind", "variables", "words"), WORDS)
 def test_each_engine_gets_its_command_line(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str, variables: dict[str, Any], words: str

@@ -80,7 +80,6 @@ SIGNS = "echo + >> {{ playbook_dir }}/log; sleep 0.3; echo - >> {{ playbook_dir 
 CHECKED_COPY = {"content": "x", "dest": "{{ playbook_dir }}/out{{ item }}", "validate": f"sh -c '{SIGNS}' %s"}
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("task", "is_parallel"),
     [
@@ -98,7 +97,6 @@ def test_an_inherited_variable_applies_only_where_it_is_safe(pyplay, run, task, 
     assert (most_at_once(pyplay) > 1) == is_parallel
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("action", ["meet", "through_action"])
 def test_modules_and_actions_of_collections_run_at_once_on_delegates(pyplay, run, action):
     plugins = "collections/ansible_collections/own/tools/plugins"
@@ -144,7 +142,6 @@ def test_the_first_item_reports_the_interpreter_and_waiting_for_a_turn_is_no_tim
     assert done.code == 0, done
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "task",
     [

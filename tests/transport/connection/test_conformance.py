@@ -92,7 +92,6 @@ async def collect(process: Process, stdin: bytes | None = None) -> tuple[int, by
 WORDS = ["", " ", "a b", "'", '"', "$HOME", "`id`", "\\", "*", "ü€", "-n", "a\nb", "!x", "~"]
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("argv", "stdin", "expected"),
     [
@@ -135,7 +134,6 @@ def test_a_missing_program_gives_an_exit_status(over: Any) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 def test_programs_run_concurrently(over: Any) -> None:
     async def check(connection: Connection) -> None:
         started = [await connection.start(["sh", "-c", f"read x; echo ${{x}}{n}"]) for n in range(5)]

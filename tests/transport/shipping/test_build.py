@@ -299,7 +299,6 @@ def test_the_runner_is_small() -> None:
     assert len(runner_payload()) < 14000  # with the round trip of its start in one TCP window
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "path",
     sorted([*Path(pyplay.remote.__file__).parent.rglob("*.py"), *builtin_directory().glob("*.py")]),

@@ -42,7 +42,7 @@ def called():
     read(int(read(8), 16))  # the Runner's own code
     wait_for(CALL)
 {body}
-time.sleep(60)
+time.sleep(900)
 """
 DONE = 'frame(RESULT, 1, {"rc": 0, "out": 2, "used": False}, b"{}")'
 
@@ -70,7 +70,7 @@ def call_it(
         finally:
             await connector.close()
 
-    return drive(go(), 30)
+    return drive(go())
 
 
 BREACHES = {
@@ -97,7 +97,6 @@ BREACHES = {
 }
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(("body", "reason"), BREACHES.values(), ids=BREACHES)
 def test_a_breach_of_the_protocol_ends_the_call_with_its_reason(tmp_path: Path, body: str, reason: str) -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
@@ -135,7 +134,7 @@ def test_endless_output_before_the_greeting_is_given_up_at_once(tmp_path: Path, 
 
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with pytest.raises(RunnerError, match="it wrote more than 1048576 bytes before the command started"):
-        drive(go(), 20)
+        drive(go())
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000
 
 

@@ -36,7 +36,6 @@ def inline_value(password: bytes) -> str:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("is_old", [False, True])
 def test_what_is_written_encrypted(pyplay: CommandLine, *, is_old: bool) -> None:
     pyplay.write({

@@ -6,7 +6,7 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
+pytestmark = pytest.mark.long
 APPLY = ("apply", "site.yml", "--auto-approve")
 FILE = "{{ playbook_dir }}/etc/app.conf"
 NEW_FILE = "{{ playbook_dir }}/etc/new.conf"

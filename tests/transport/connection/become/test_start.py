@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from hosts import LAB, builder, drive, lab_options, local_options, runner
+from waiting import PATIENCE
 
 from pyplay.base.diagnostics.errors import BecomeError
 from pyplay.transport.connection.base import BecomeOptions
@@ -49,7 +50,7 @@ def sudo(tmp_path: Path, body: str) -> str:
 
 
 def become(
-    options: BecomeOptions, argv: Sequence[str] = ("sh", "-c", "echo; echo MARK hello; cat"), seconds: float = 3
+    options: BecomeOptions, argv: Sequence[str] = ("sh", "-c", "echo; echo MARK hello; cat"), seconds: float = PATIENCE
 ) -> str:
     """Start a program and return the text of its marker line."""
 
@@ -107,17 +108,16 @@ def test_custom_prompts_are_answered(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
     with pytest.raises(BecomeError, match=r"no answer within 0\.2 s"):
-        become(BecomeOptions(exe=sudo(tmp_path, "sleep 9\n"), timeout=0.2), seconds=30)
+        become(BecomeOptions(exe=sudo(tmp_path, "sleep 9\n"), timeout=0.2))
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("body", "password", "reason"),
     [
         pytest.param("ask; sleep 0.2; echo 'Sorry, try again.' >&2; ask; exit 1\n", "bad", "Incorrect sudo password", id="wrong"),
         pytest.param("ask; ask; exit 1\n", "bad", "Incorrect sudo password", id="a second prompt"),
-        pytest.param("printf 'Password: ' >&2; exec sleep 50\n", None, "Missing sudo password: provide it with -K", id="none given"),
+        pytest.param("printf 'Password: ' >&2; exec sleep 900\n", None, "Missing sudo password: provide it with -K", id="none given"),
         pytest.param('[ $interactive = no ] && echo "sudo: a password is required" >&2; exit 1\n', None, "Missing sudo password", id="-n"),
         pytest.param("ask; echo 'joe is not in the sudoers file.' >&2; exit 1\n", "x", "does not allow it: joe is not", id="sudoers"),
         pytest.param("echo 'sudo: unknown user nobody' >&2; exit 1\n", None, "the user does not exist", id="user"),
@@ -126,7 +126,7 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
         pytest.param("printf 'beep\\007 and more of it all' >&2; exit 7\n", None, "status 7: beep… and more", id="a control character"),
         pytest.param("printf '%01000dend' 0 >&2; exit 7\n", None, "status 7: 0{150} … 0{147}end$", id="a long one"),
         pytest.param(f"{RS}exit 1\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong at the one try"),
-        pytest.param(f"{RS}echo 'sudo-rs: Authentication failed, try again.' >&2; exec sleep 50\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong"),
+        pytest.param(f"{RS}echo 'sudo-rs: Authentication failed, try again.' >&2; exec sleep 900\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong"),
         pytest.param(f"{RS}echo \"sudo-rs: I'm sorry joe. I'm afraid I can't do that\" >&2; exit 1\n", "x", "does not allow it: sudo-rs: I'm sorry", id="sudo-rs, not allowed"),
         pytest.param("echo 'sudo-rs: interactive authentication is required' >&2; exit 1\n", None, "Missing sudo password", id="sudo-rs, -n"),
         pytest.param("echo \"sudo-rs: user 'nobody2' not found\" >&2; exit 1\n", None, "the user does not exist on the host", id="sudo-rs, user"),
@@ -135,7 +135,9 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
 )  # fmt: skip
 def test_become_is_refused(tmp_path: Path, body: str, password: str | None, reason: str) -> None:
     with pytest.raises(BecomeError, match=reason) as caught:
-        become(BecomeOptions(exe=sudo(tmp_path, body), password=password), seconds=5 if "thinking" in body else 30)
+        become(
+            BecomeOptions(exe=sudo(tmp_path, body), password=password), seconds=5 if "thinking" in body else PATIENCE
+        )
     assert (caught.value.method, caught.value.user) == ("sudo", "root")
 
 
@@ -157,7 +159,7 @@ def test_an_echo_of_the_command_does_not_count_as_success(tmp_path: Path, tail: 
 def test_endless_output_from_a_host_does_not_fill_memory(tmp_path: Path) -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with pytest.raises(BecomeError, match="it wrote more than 1048576 bytes before the command started"):
-        become(BecomeOptions(exe=sudo(tmp_path, "exec yes\n")), seconds=30)
+        become(BecomeOptions(exe=sudo(tmp_path, "exec yes\n")))
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000
 
 
@@ -317,7 +319,7 @@ def test_on_real_hosts(tmp_path: Path, login: str, options: BecomeOptions, expec
 
     if isinstance(expected, BecomeError):
         with pytest.raises(BecomeError, match=expected.reason):
-            drive(go(), 8)
+            drive(go())
     else:
         assert drive(go())["who"] == expected  # type: ignore[index]
 

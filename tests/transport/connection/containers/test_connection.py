@@ -244,7 +244,6 @@ def test_a_real_root_is_entered(root: str, kind: str) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @AS_ROOT
 @pytest.mark.parametrize("kind", REAL)
 def test_two_programs_are_in_a_real_root_at_once(root: str, kind: str) -> None:

@@ -65,7 +65,6 @@ def test_an_unexplained_close_counts_as_a_drop_if_others_get_through(
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("kind", ["ssh", pytest.param("openssh", marks=pytest.mark.needs("ssh"))])
 @pytest.mark.parametrize(
     ("output", "shown", "logins"),

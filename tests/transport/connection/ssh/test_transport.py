@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 import asyncssh
 import pytest
 from hosts import drive, embedded, ssh_options, ssh_transport
-from waiting import wait_until
+from waiting import PATIENCE, wait_until
 
 from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer
 from pyplay.transport.connection.base import ConnectionOptions
@@ -164,7 +164,9 @@ def test_a_silent_server_is_given_up_after_the_timeout(tmp_path: Path) -> None:
         async with embedded(tmp_path) as (fleet, connector):
             port = server.sockets[0].getsockname()[1]
             with pytest.raises(HostUnreachable, match=r"within 0.5 s"):
-                await asyncio.wait_for(connector.open(ssh_options(fleet, fleet.hosts[0], port=port, timeout=0.5)), 5)
+                await asyncio.wait_for(
+                    connector.open(ssh_options(fleet, fleet.hosts[0], port=port, timeout=0.5)), PATIENCE
+                )
         for writer in writers:
             writer.close()
         server.close()
