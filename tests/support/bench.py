@@ -141,12 +141,13 @@ class Bench:
         """Run a task made by hand."""
         return (await self._run([task], host))[0]
 
-    async def _run(self, tasks: list[Task], host: str) -> list[TaskResult]:
+    def context(self, connections: Connections | None = None) -> TaskContext:
+        """Return the context of this bench's tasks. They reach hosts only through `connections`."""
+
         async def sleep(seconds: float) -> None:
             self.naps.append(seconds)
             await asyncio.sleep(0)
 
-        connections = Connections(self.connector(), start_runner)
         means = HostServices(connections, self.builder)
         context = TaskContext(
             options=self.options, settings=self.settings, variables=self, vault=None, plays={1: self.play}, evaluator=Evaluator(),
@@ -154,6 +155,11 @@ class Bench:
             names=self.builder.search, hand_over=HandOver(self.builder.search, lambda *_: None),
             emit=self.emitted.append, prompter=self.prompter, sleep=sleep,
         )  # fmt: skip
+        return context
+
+    async def _run(self, tasks: list[Task], host: str) -> list[TaskResult]:
+        connections = Connections(self.connector(), start_runner)
+        context = self.context(connections)
         results, gate = [], LoopGate(self.settings)
         try:
             for task in tasks:

@@ -160,9 +160,11 @@ def test_a_run_records_the_unchanged_files_once(project):
 def test_a_large_tree_is_destroyed_in_batches_between_which_an_interrupt_can_stop_it(project):
     project.write({f"large/f{number}": "" for number in range(250)})
     write_site(project, {"copy": {"src": "large/", "dest": "copied"}})
-    assert project("apply", "site.yml", "--auto-approve").code == 0
+    # The wrapper would be asked for its Python again after each of the files.
+    assert (
+        project("apply", "site.yml", "--auto-approve", "-e", f"ansible_python_interpreter='{sys.executable}'").code == 0
+    )
     python = f"ansible_python_interpreter={project.root}/python"
-    calls_sent(project)
     assert project("destroy", "site.yml", "--auto-approve", "-e", python).code == 0
     calls = (project.root / "sent").read_bytes().split(b"ANSIBLE_MODULE_ARGS")
     counts = [count for call in calls if (count := call.count(b'"former"'))]
