@@ -35,6 +35,7 @@ def test_only_changed_settings_are_shown_with_their_source(pyplay: CommandLine) 
 @pytest.mark.long
 @pytest.mark.parametrize("form", ["json", "yaml"])
 def test_machine_readable_formats(pyplay: CommandLine, form: str) -> None:
+    del pyplay.environ["ANSIBLE_PYTHON_INTERPRETER"]
     done = pyplay("config", "dump", "--changed-only", "-f", form, PYPLAY_FORKS="9")
     assert yaml.safe_load(done.out) == [
         {"name": "DEFAULT_FORKS", "value": 9, "origin": "env: PYPLAY_FORKS"},
