@@ -35,6 +35,7 @@ def reading(lookup):
         ({"hosts": "{{ [] }}"}, (), 0, "no hosts matched"),
         ({"hosts": "{{ none }}"}, (), 0, "no hosts matched"),
         ({}, ("-e", "@empty"), 5, "file empty is empty"),
+        ({}, ("-l", "@empty"), 1, "the limit file empty names no host"),
     ],
 )
 def test_nothing_runs(pyplay, keywords, arguments, code, message):
@@ -47,7 +48,7 @@ def test_nothing_runs(pyplay, keywords, arguments, code, message):
     ("keywords", "arguments", "message"),
     [
         (STAGED, (), "vars_files is skipped: 'stage' is undefined"),
-        ({}, ("-l", "@empty"), "the limit '@empty' is empty"),
+        ({}, ("-l", ""), "the limit '' is empty"),
         ({}, ("-i", "bare"), "cannot be read as an inventory"),
         ({}, ("-i", "flat/hosts"), "group_vars is not read"),
         ({"pre_tasks": [{"import_tasks": "empty"}]}, (), "file empty is empty"),

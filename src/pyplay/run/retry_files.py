@@ -37,7 +37,7 @@ class RetryFiles:
             message = f"the retry file omits {patterns[0]!r:.100}, because that name would be read as a pattern"
             self._warn(Diagnostic("retry-file", message, severity=Severity.WARNING))
         try:
-            if len(patterns) == len(hosts):  # an empty file would select all hosts, and an old one the wrong ones
+            if len(patterns) == len(hosts):  # `--limit` refuses an empty file, and an old one has the wrong hosts
                 Path(path).unlink(missing_ok=True)
                 return
             os.makedirs(os.path.dirname(path), exist_ok=True)  # noqa: PTH103, PTH120  # str paths

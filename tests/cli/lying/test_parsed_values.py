@@ -200,4 +200,4 @@ def test_a_retry_file_selects_no_other_hosts(tmp_path: Path) -> None:
     assert (tmp_path / "site.retry").read_text().split() == ["web-1.example", "::1"]
     assert len(warnings) == 1
     files.write(f"{tmp_path}/site.yml", ["vm-a,db"])
-    assert not (tmp_path / "site.retry").exists(), "an empty limit selects all hosts"
+    assert not (tmp_path / "site.retry").exists(), "--limit refuses an empty file"

@@ -157,6 +157,15 @@ def test_a_limit_may_come_from_a_file(tmp_path: Path) -> None:
         names("all", f"@{tmp_path}/none")
 
 
+@pytest.mark.parametrize("text", ["", "\n \r\n", "# none\n", ",\n"])
+def test_an_empty_limit_file_is_refused_unless_another_part_names_hosts(tmp_path: Path, text: str) -> None:
+    (tmp_path / "empty").write_text(text)
+    for others in ("", ",!d", ",&d"):
+        with pytest.raises(InventoryError, match="empty names no host"):
+            names("all", f"@{tmp_path}/empty{others}")
+    assert names("all", f"he1,@{tmp_path}/empty") == ["he1"]
+
+
 def test_hosts_added_at_run_time_are_found() -> None:
     inventory = tree()
     assert [host.name for host in select(inventory, "new:g2")] == []

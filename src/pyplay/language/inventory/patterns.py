@@ -333,10 +333,18 @@ class _Matcher:
 
 
 def _limit_parts(limit: str | Sequence[str], hosts: Container[str]) -> list[str]:
-    """Split a limit into its parts, replacing each `@file` with the patterns in that file."""
-    parts: list[str] = []
-    for text in split_pattern(limit):
-        parts += _limit_file(text[1:], hosts) if text.startswith("@") else [text]
+    """Split a limit into its parts, replacing each `@file` with the patterns in that file.
+
+    Raises InventoryError for an empty file, unless another part adds hosts. The limit would start from all hosts.
+    """
+    expanded = [
+        (text, _limit_file(text[1:], hosts) if text.startswith("@") else [text]) for text in split_pattern(limit)
+    ]
+    parts = [part for _, patterns in expanded for part in patterns]
+    empty_files = [text[1:] for text, patterns in expanded if text.startswith("@") and not split_pattern(patterns)]
+    if empty_files and all(part.startswith(("!", "&")) for part in split_pattern(parts)):
+        hint = "list the hosts in it, or `all`; if there are none, skip the command"
+        raise InventoryError.of("limit-file", f"the limit file {empty_files[0]} names no host", help=hint)
     return parts
 
 

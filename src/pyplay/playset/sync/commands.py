@@ -162,7 +162,7 @@ class Commands:
             for host in application.hosts
             if not re.fullmatch(r"[\w.][\w.@/%+=-]*|[\da-fA-F]*:[\da-fA-F]*:[\w:.%]*", host)
         ]
-        if unsafe_names or not application.hosts:  # an empty limit would select every host
+        if unsafe_names or not application.hosts:
             message = (
                 f"the host name {unsafe_names[0]!r} would be read as a pattern"
                 if unsafe_names
