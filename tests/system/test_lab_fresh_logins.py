@@ -6,11 +6,11 @@ import pytest
 from clusters import cluster_with
 from cores import NEW, needs_new
 from emulated_terminal import EmulatedTerminal
-from hosts import IS_DEBIAN_13
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 HOST = "h3"
 APPLY, UNDOING = ("apply", "site.yml", "--auto-approve"), ("--on-lockout", "undo")
+INTENDED = ("--on-lockout", "warn")
 LOCKED_OUT, MENDED = f"locked you out of {HOST}: ", f"The original login works again on {HOST}."
 OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 HANDLERS = [
@@ -100,9 +100,9 @@ def test_an_undo_brings_the_login_back(lab, site, accident, connection):
     assert [(row["state"], row["pending_handlers"]) for row in site.status()] == [("reverted", [])]
 
 
-def test_a_warning_keeps_the_exit_code_and_stands_in_the_status_until_a_run_gets_in(lab, site):
+def test_a_lockout_fails_the_apply_and_stands_in_the_status_until_a_run_gets_in(lab, site):
     site.write([DENY])
-    said = site.run(*APPLY)
+    said = site.run(*APPLY, code=2)
     assert LOCKED_OUT in said
     assert "the last change was 'Restart sshd'" in said
     assert f"locked out after run {site.status()[0]['locked_out']['id']}: Permission denied" in site.run("status")
@@ -144,18 +144,23 @@ MARK = {
 HARMLESS_FILE = {"copy": {"dest": "/etc/harmless", "content": "{{ ansible_play_name }}"}} | ON_THE_HOST
 LOCK_OUT = DENY | ON_THE_HOST
 ROLLING = {"serial": 1, "order": "sorted"}
-ROLLOUTS = {  # the plays, the options, the exit code, and whether the second host is changed
-    "default": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], (), 2, False),
-    "ask without a terminal": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], ("--on-lockout", "ask"), 2, False),
-    "warn": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], ("--on-lockout", "warn"), 0, True),
-    "last batch": ([ROLLING | {"order": "reverse_sorted", "tasks": [LOCK_OUT, MARK]}], (), 2, True),
-    "no serial": ([[LOCK_OUT], [MARK]], (), 0, True),
-    "after another change": ([[HARMLESS_FILE], ROLLING | {"tasks": [LOCK_OUT, MARK]}], (), 2, False),
-    "due to an earlier play": ([[LOCK_OUT], ROLLING | {"name": "Roll", "tasks": [HARMLESS_FILE, MARK]}], (), 0, True),
+ROLLOUTS = {  # the plays, the options, whether the rollout stops, and whether the second host is changed
+    "default": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], (), True, False),
+    "ask without a terminal": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], ("--on-lockout", "ask"), True, False),
+    "warn": ([ROLLING | {"tasks": [LOCK_OUT, MARK]}], ("--on-lockout", "warn"), False, True),
+    "last batch": ([ROLLING | {"order": "reverse_sorted", "tasks": [LOCK_OUT, MARK]}], (), True, True),
+    "no serial": ([[LOCK_OUT], [MARK]], (), False, True),
+    "after another change": ([[HARMLESS_FILE], ROLLING | {"tasks": [LOCK_OUT, MARK]}], (), True, False),
+    "due to an earlier play": (
+        [[LOCK_OUT], ROLLING | {"name": "Roll", "tasks": [HARMLESS_FILE, MARK]}],
+        (),
+        False,
+        True,
+    ),
     "due to a later play": (
         [ROLLING | {"order": "reverse_sorted", "tasks": [HARMLESS_FILE, MARK]}, [LOCK_OUT]],
         (),
-        0,
+        False,
         True,
     ),
 }
@@ -163,12 +168,12 @@ ROLLOUTS = {  # the plays, the options, the exit code, and whether the second ho
 
 @pytest.mark.parametrize("rollout", ROLLOUTS)
 def test_only_the_lockout_of_a_rolling_play_stops_the_apply(lab, site, rollout):
-    plays, options, code, is_marked = ROLLOUTS[rollout]
+    plays, options, stops, is_marked = ROLLOUTS[rollout]
     site.inventory = lab.inventory(hosts=HOST, extra="[ungrouped]\nsecond ansible_connection=local")
     site.write(*plays)
-    said = site.run(*APPLY, *options, code=code)
+    said = site.run(*APPLY, *options, code=0 if "warn" in options else 2)
     assert LOCKED_OUT in said
-    assert ("No further batch starts" in said, (lab.directory / "marked").exists()) == (bool(code), is_marked)
+    assert ("No further batch starts" in said, (lab.directory / "marked").exists()) == (stops, is_marked)
 
 
 CLOSE_ROOT = [
@@ -237,8 +242,7 @@ def test_a_bootstrap_whose_new_user_has_no_sudo_is_taken_back_as_root(lab, site)
 def test_a_wrong_password_is_sent_once(lab, site, later):
     site.inventory = lab.inventory("ops", hosts=HOST, extra="ansible_become_password=ops-pass")
     site.write([{"shell": "echo ops:other | chpasswd; touch /etc/sudoers"}, *later])
-    fails = later and not IS_DEBIAN_13  # within one connection, sudo-rs remembers that the password was right
-    assert "Incorrect sudo password" in site.run(*APPLY, code=2 if fails else 0).partition(LOCKED_OUT)[2]
+    assert "Incorrect sudo password" in site.run(*APPLY, code=2).partition(LOCKED_OUT)[2]
     assert lab.exec(HOST, "journalctl --sync; journalctl -t sudo | grep -c 'authentication failure'") == "1\n"
 
 
@@ -255,7 +259,7 @@ def test_a_restart_that_is_a_task_is_repeated(lab, site, setting):
 
 def test_drift_reads_as_the_new_user_what_a_bootstrap_has_made_as_root(lab, site):
     site.write(AS_ROOT | {"tasks": CLOSE_ROOT, "become": False})
-    site.run(*APPLY)
+    site.run(*APPLY, *INTENDED)
     site.inventory = lab.inventory("new", hosts=HOST)
     assert "No drift" in site.run("drift")
     lab.exec(HOST, "echo >>/etc/sudoers.d/new")
@@ -275,7 +279,7 @@ def test_an_undo_says_that_the_host_of_a_secret_resource_is_unreachable(lab, sit
 def test_the_warning_offers_an_undo_only_if_the_plan_knows_one(site, command):
     expire = {"name": "Expire", "command": "chage -E 1 deploy"}
     site.write([{"copy": {"dest": "/etc/motd", "content": "x"}}, expire if command else DENY])
-    said = site.run(*APPLY)
+    said = site.run(*APPLY, code=2)
     assert LOCKED_OUT in said
     assert ("--on-lockout undo" in said, "cannot fully roll back 'Expire'" in said) == (not command, command)
 
@@ -317,7 +321,7 @@ def test_a_destroy_does_not_offer_to_stop_sshd_and_warns_if_it_is_told_to(site):
 def test_an_undo_that_ends_the_login_says_so(lab, site):
     lab.exec(HOST, "useradd -m new")
     site.write(CLOSE_ROOT[1:3])
-    site.run(*APPLY)
+    site.run(*APPLY, *INTENDED)
     site.inventory = lab.inventory("new", hosts=HOST)
     said = site.run("undo", "last", "--auto-approve", *UNDOING, code=2)
     assert f"the undo {LOCKED_OUT}" in said
@@ -377,7 +381,7 @@ def test_an_undo_leaves_handlers_pending_while_the_login_works(lab, site, playbo
 def test_the_undo_of_a_bootstrap_opens_the_login_of_root_again(lab, site, options):
     lab.exec(HOST, "useradd -m new")
     site.write(CLOSE_ROOT[1:])
-    site.run(*APPLY)
+    site.run(*APPLY, *INTENDED)
     site.inventory = lab.inventory("new", hosts=HOST)
     assert f"the undo {LOCKED_OUT}" in site.run(*UNDO, *options, code=2)
     site.inventory = lab.inventory("root", hosts=HOST)

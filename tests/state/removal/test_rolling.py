@@ -627,6 +627,16 @@ def test_a_lockout_stops_the_batches_of_an_undo_or_prune(site, command, code, co
     assert site.contents("extra") == contents
 
 
+@pytest.mark.parametrize(("options", "code"), [((), 2), (("--on-lockout", "warn"), 0)], ids=str)
+def test_an_apply_that_locks_pyplay_out_completes_and_fails_unless_that_is_intended(site, options, code):
+    start_with_login_file(site, {})
+    task = {"file": {"path": "{{ playbook_dir }}/" + ME + ".extra", "state": "absent"}}
+    site.write(rolling(serial=None, pre_tasks=None, post_tasks=None, handlers=[], tasks=[task]))
+    site.run(*APPLY, *options, code=code)
+    assert ("The exit code is 2, because you are locked out of a, b, c" in site.out) == bool(code)
+    assert site.contents("extra") == "---"
+
+
 @pytest.mark.sample(4)
 @pytest.mark.parametrize("command", [UNDO, (*UNDO, "--run-handlers"), DESTROY], ids=" ".join)
 def test_a_handler_that_fixes_the_login_runs_over_the_open_connection(site, command):

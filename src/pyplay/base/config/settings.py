@@ -156,7 +156,7 @@ class Settings:
     )
     on_lockout: str | None = own_setting(
         None,
-        "What follows if a changed host refuses a new login; if not set, ask, or warn and stop a rolling play.",
+        "What follows if a changed host refuses a new login; if not set, ask, or stop a rolling play and exit with 2.",
         choices="ask undo warn ignore",
     )
     undo_runs: int = own_setting(0, "The runs with changes, per stack, that can still be undone; 0 for all.")

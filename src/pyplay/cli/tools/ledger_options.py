@@ -15,7 +15,7 @@ LOCKOUT = (
         "--on-lockout",
         is_newer=True,
         type=click.Choice(("ask", "undo", "warn", "ignore")),
-        help="What to do if a new SSH login to a changed host fails (default: ask, or warn and stop a rolling play).",
+        help="What to do if a new SSH login to a changed host fails (default: ask, or stop a rolling play and fail).",
     ),
 )
 

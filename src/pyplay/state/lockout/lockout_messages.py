@@ -113,6 +113,13 @@ class LockoutMessages:
             "If that is intended, rerun with --on-lockout warn, and use --limit to select the remaining hosts.\n"
         )
 
+    def note_failure(self, machines: Sequence[str]) -> None:
+        """Report that the operation fails, although all its tasks have succeeded."""
+        self._console.write_note(
+            f"The exit code is 2, because you are locked out of {join_names(machines)}. "
+            "If a lockout is intended, pass --on-lockout warn.\n"
+        )
+
     def note_untested(self, reasons: Mapping[str, str]) -> None:
         """Report the machines on which no new login could be tried. `reasons` says why, by machine."""
         groups: defaultdict[str, list[str]] = defaultdict(list)

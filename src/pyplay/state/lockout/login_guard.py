@@ -82,7 +82,7 @@ class LoginGuard(ExitStack):
             choice = WARN
         self.choice = choice
         # The default is to ask. With `--auto-approve` or without a terminal, the guard falls back to warning. Nobody
-        # has then accepted a lockout, so it still stops a rollout, and it fails an operation whose removals caused it.
+        # has then accepted a lockout, so it still stops a rollout, and it fails the operation.
         self._warns_by_default = choice == WARN and chosen != WARN
         # A destroy is meant to remove everything, which may include the login.
         self._stops_rollouts = self._warns_by_default and operation != "destroy"
@@ -291,6 +291,14 @@ class LoginGuard(ExitStack):
             self._runs.clear()
             self.close()
         return not self.has_stopped
+
+    def report_unaccepted_lockouts(self) -> bool:
+        """Return whether machines remain locked out although the user has not chosen `WARN`. If so, print a note."""
+        is_accepted = self.choice == WARN and not self._warns_by_default
+        if is_accepted or not self._known_to_refuse:
+            return False
+        self._messages.note_failure(sorted(self._known_to_refuse))
+        return True
 
     def begin_undo(self, mode: RunMode) -> None:
         """Begin to undo the changes of the machines that are `locked_out`. The next `check` is about those.

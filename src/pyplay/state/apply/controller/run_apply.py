@@ -93,6 +93,9 @@ def apply_plan(
         for feature in attached:
             feature.end()
         _conclude_history(apply)
+    # This comes last, because a failure would keep the other hosts from being pruned and recorded as complete.
+    if apply.code == 0 and guard.report_unaccepted_lockouts():
+        apply.code = FAILED
     return CONTRADICTED if observer.contradicted and apply.code != INTERRUPTED else apply.code
 
 
