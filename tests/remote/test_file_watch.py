@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from pyplay.remote import file_watch
+from pyplay.remote.module_utils.mounts import Mounts
 from pyplay.remote.module_utils.resources.path import observe
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, unpack
 from pyplay.state.apply.observe.watch_report import parse_report
@@ -58,7 +59,7 @@ def test_a_link_is_not_followed(tmp_path):
 
 
 def test_another_file_system_is_not_entered():
-    scan = file_watch.Scan(["/dev"])
+    scan = file_watch.Scan(["/dev"], Mounts())
     mounted = [path for path in scan.entries if path != "/dev" and os.path.ismount(path) and Path(path).is_dir()]
     assert mounted
     assert not [path for path in scan.entries if path.startswith(tuple(each + "/" for each in mounted))]

@@ -67,7 +67,7 @@ class FileState(NamedTuple):
 class Manifest(NamedTuple):
     """The `files` at and below `roots`. Paths that start with one of `closed`, such as `/etc/ssl/`, are unknown.
 
-    The root of an item is its prefix, such as `user:`.
+    With `/etc/ssl/.`, the directory itself is unknown, too. The root of an item is its prefix, such as `user:`.
     """
 
     roots: tuple[str, ...]
@@ -80,7 +80,7 @@ class Manifest(NamedTuple):
             is_inside = any(f"{path}/".startswith(f"{root.rstrip('/')}/") for root in self.roots)
         else:
             is_inside = f"{path.partition(':')[0]}:" in self.roots
-        return is_inside and not path.startswith(self.closed)
+        return is_inside and not path.startswith(self.closed) and f"{path}/." not in self.closed
 
     def differences(self, other: Manifest) -> Iterator[tuple[str, Sequence[str]]]:
         """Yield each path that differs in `other`, with its changed fields. A created or deleted one has a new type."""

@@ -2,7 +2,8 @@
 
 The Runner scans the directories before and after the call. A scan reads the metadata of every entry, but only the
 content that the previous scan lacks. The Runner keeps that content in memory, so it has a file's old content after a
-command has overwritten the file. A scan follows no link and enters no other file system.
+command has overwritten the file. A scan follows no link and enters no other file system. It omits a
+mount point that does not respond (see `module_utils.mounts`).
 
 The controller's request (`tasks.file_watch`) has these keys:
 
@@ -24,6 +25,7 @@ import time
 import zlib
 
 from pyplay.remote.module_utils import json_text
+from pyplay.remote.module_utils.mounts import Mounts
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, pack
 
 TYPE_CHECKING = False
@@ -38,6 +40,8 @@ MAX_REPORT = 32 << 20  # bytes of a whole report; the controller accepts no more
 _MIN_SECRET = 8  # bytes; a shorter content of a private file would be found by chance
 # Timestamps are coarse. A file that changed this recently may change again without getting a new one.
 _RECENT_SECONDS = 2
+_SILENT_SECONDS = 60
+_last_mounts: list = []  # the `Mounts` that were last tested, and when
 _TYPES = {stat.S_IFREG: "file", stat.S_IFDIR: "directory", stat.S_IFLNK: "link"}
 _OPEN = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
 _DATABASES = {
@@ -89,28 +93,32 @@ class Scan:
     Attributes:
         roots: The real paths of the directories whose state is known, even if they are `missing`.
         too_large: The directories that have too many entries or levels.
-        closed: The directories whose entries are unknown, each with a trailing slash.
+        closed: The directories whose entries are unknown, each with a trailing slash. A mount point that does not
+            respond is itself unknown, and is also listed with `/.`.
     """
 
     _latest: dict = {}  # noqa: RUF012  # the entries of the Runner's last scan, which are reused if they are unchanged
     _overflowing: set = set()  # noqa: RUF012  # the roots that this Runner does not try again, each with its `skipped`
 
-    def __init__(self, directories: list, skipped: "Any" = ()) -> None:
+    def __init__(self, directories: list, mounts: Mounts, skipped: "Any" = ()) -> None:
         self.entries, self.closed = {}, []
         self.roots, self.missing, self.too_large = [], [], []
         self.lacks_content = False
         self._known, self._skipped = Scan._latest, frozenset(skipped)
+        self._mounts = mounts
         self._room = MAX_HELD
         self._recent = time.time() - _RECENT_SECONDS
         for directory in dict.fromkeys(directories):
             self._add_root(directory)
         self._known, Scan._latest = {}, self.entries
 
-    def is_current(self) -> bool:
+    def is_current(self, mounts: Mounts) -> bool:
         """Whether nothing has changed, which is faster to find out than what has.
 
         Half of /etc is links. They need no check, because replacing one changes its directory.
         """
+        if self._mounts.silent or any(mounts.blocking(point) for point in mounts.doubtful if point in self.entries):
+            return False
         for path, entry in self.entries.items():
             if entry.stamp is None:
                 return False
@@ -124,6 +132,8 @@ class Scan:
         return True
 
     def _add_root(self, directory: str) -> None:
+        if self._mounts.blocking(directory):
+            return
         root = os.path.realpath(directory)
         try:
             os.lstat(root)
@@ -147,11 +157,14 @@ class Scan:
         if len(self.entries) + len(names) > MAX_ENTRIES or depth > MAX_DEPTH:
             raise TooManyEntriesError
         for name in names:
+            path = prefix + name
+            if path in self._mounts.doubtful and self._mounts.blocking(path):
+                self.closed += [path + "/", path + "/."]
+                continue
             try:
                 status = os.lstat(name, dir_fd=parent)
             except OSError:
                 continue
-            path = prefix + name
             stamp = status.st_ctime_ns, status.st_ino, is_public
             entry = self._known.get(path)
             if entry is None or entry.stamp != stamp:
@@ -216,6 +229,15 @@ def _is_searchable_by_all(directory: str) -> bool:
     except OSError:
         return False
     return is_searchable and (directory == "/" or _is_searchable_by_all(os.path.dirname(directory)))
+
+
+def _present_mounts() -> Mounts:
+    """Return the mounts. One that was silent a moment ago counts as such, or each command would wait for it."""
+    now = time.monotonic()
+    if _last_mounts and _last_mounts[0].silent and now < _last_mounts[1] + _SILENT_SECONDS:
+        return Mounts(tuple(_last_mounts[0].silent))
+    _last_mounts[:] = Mounts(), now
+    return _last_mounts[0]
 
 
 def _database_versions() -> dict:
@@ -307,11 +329,12 @@ class Watch:
 
     def _scan(self) -> Scan:
         directories = self._request["directories"]
-        paths = map(os.path.realpath, directories)
+        mounts = _present_mounts()
+        paths = (os.path.realpath(directory) for directory in directories if not mounts.blocking(directory))
         roots = [(path, os.path.lexists(path), _is_searchable_by_all(os.path.dirname(path))) for path in paths]
         latest_roots, scan = Watch.latest
-        if scan is None or roots != latest_roots or not scan.is_current():
-            scan = Scan(directories)
+        if scan is None or roots != latest_roots or not scan.is_current(mounts):
+            scan = Scan(directories, mounts)
             Watch.latest = roots, scan
         if scan.too_large or scan.lacks_content:
             self._limit = "entries" if scan.too_large else "bytes"
@@ -328,6 +351,7 @@ class Watch:
         in_both = tuple(os.path.join(root, "") for root in before.roots if root in after.roots)
         closed = tuple(before.closed + after.closed)
         known = sorted(path for path in changed if (path + "/").startswith(in_both) and not path.startswith(closed))
+        known = [path for path in known if path + "/." not in closed]
         private = _private_contents(before, after) if known else set()
         resources = [self._resource(path, old.get(path), new.get(path), private) for path in known]
         databases = [name for name, versions in _database_versions().items() if versions != self._databases[name]]
@@ -378,7 +402,7 @@ class Manifest:
 
     def end(self) -> bytes:
         """Return the report."""
-        scan = Scan(self._request["directories"], self._request["manifest"])
+        scan = Scan(self._request["directories"], _present_mounts(), self._request["manifest"])
         earlier, Manifest._latest = Manifest._latest, scan.entries
         files, rewritten = {}, {}
         for path, entry in scan.entries.items():

@@ -16,6 +16,7 @@ from pyplay.remote.module_utils import json_text
 from pyplay.remote.module_utils.access_items import change_time
 from pyplay.remote.module_utils.core_runs import read_core_runs
 from pyplay.remote.module_utils.module import Module
+from pyplay.remote.module_utils.mounts import Mounts
 from pyplay.remote.module_utils.package_database import has_digest, open_database
 
 _PATHS = {"type": "list", "elements": "str", "required": True}
@@ -33,6 +34,7 @@ def _is_as_installed(path: str, digest: str) -> bool:
 def run(module: Module) -> dict:
     """Return the result."""
     paths = set(module.args["paths"])
+    mounts = Mounts()
     database = open_database(module)
     digests = database.digests(paths) if database and paths else []
     times = {path: change_time(os.path.expanduser(path)) for path in module.args["timed"]}
@@ -41,7 +43,7 @@ def run(module: Module) -> dict:
         "owned": sorted({path for path, _ in digests}),
         "packaged": sorted({path for path, digest in digests if _is_as_installed(path, digest)}),
         "times": times,
-        "missing": [path for path in module.args["targets"] if not os.path.exists(path)],
+        "missing": [path for path in module.args["targets"] if not (mounts.blocking(path) or os.path.exists(path))],
         "transactions": database.transactions() if database else [],
         "core_runs": read_core_runs(module, max(since, 0)),
     }

@@ -12,6 +12,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import files, walks
+from pyplay.remote.module_utils.mounts import LOCAL_FILE_SYSTEMS, mount_table
 
 TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
@@ -19,7 +20,6 @@ if TYPE_CHECKING:
 
 RECORDS = "/var/lib/pyplay/kept"
 _SET_ID = stat.S_ISUID | stat.S_ISGID
-_LOCAL_FILE_SYSTEMS = b"ext2 ext3 ext4 xfs btrfs zfs f2fs bcachefs jfs reiserfs tmpfs overlay".split()
 
 
 def record_path(kind: str, name: str) -> str:
@@ -34,12 +34,7 @@ def _has_id(kind: str, file_stat: os.stat_result, number: int) -> bool:
 
 def _shared_devices() -> "set[int]":
     """Return the file systems that other hosts may use, too. The account may still exist there."""
-    try:
-        lines = files.read_bytes("/proc/self/mountinfo").splitlines()
-    except OSError:
-        return set()
-    shared = (line for line in lines if line.partition(b" - ")[2].split()[0] not in _LOCAL_FILE_SYSTEMS)
-    return {os.makedev(*map(int, line.split()[2].split(b":"))) for line in shared}
+    return {device for _, file_system, device in mount_table() if file_system not in LOCAL_FILE_SYSTEMS}
 
 
 def give_back(kind: str, name: str, number: int, check_mode: bool) -> bool:

@@ -12,6 +12,7 @@ import stat
 import time
 import zlib
 from contextlib import contextmanager
+from itertools import starmap
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
@@ -20,6 +21,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PyplayError, RunnerError
 from pyplay.base.shortening import shorten
 from pyplay.ledger.baselines import ITEM, FileState, Manifest, source_of
+from pyplay.report.shown import join_names
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.calls.protocol import observing_call
 from pyplay.state.inspection.watch_settings import ignored_patterns, watches_system
@@ -130,7 +132,7 @@ class Scan(NamedTuple):
     """The reports that the machine with this `identity` has made on `route`. Equal states have equal `reports`.
 
     `reports` has the compressed reports on files and on items. `began` is in the machine's time, and `skew` is the
-    number of seconds by which its clock is ahead.
+    number of seconds by which its clock is ahead. `blocked` has a phrase for each file system that does not respond.
     """
 
     route: JsonObject
@@ -138,6 +140,7 @@ class Scan(NamedTuple):
     reports: tuple[bytes, bytes]
     began: float
     skew: float
+    blocked: tuple[str, ...] = ()
 
     def contents(self, codec: RowCodec) -> Contents:
         """Return the decoded reports. Raises RunnerError if they are invalid."""
@@ -204,11 +207,12 @@ class Scanner:
 
     async def scan(self, remote: Remote) -> Scan:
         """Return the scan of the machine of `remote`. Raises as `Remote.module` does."""
-        args = {"directories": self.directories, "key_files": self.key_files}
+        args = {"directories": self.directories, "ignored": self.ignored, "key_files": self.key_files}
         sent_at = time.time()
         items = await call_internal(remote, "baseline_items", args | {"system": watches_system(self.directories)})
         with decoding():
             clock = float(items["clock"])
+            blocked = tuple(starmap(_describe_blocked, items["blocked"].items()))
             of_items = zlib.compress(items["report"].encode(), 1)  # the controller holds those of all machines
         if not math.isfinite(clock):
             raise RunnerError(_INVALID)
@@ -217,4 +221,11 @@ class Scanner:
         finding = await examine(cast("TaskRemote", remote).with_watch(watch), *observing_call(()), Terms(identify=True))
         if not watch.reports:
             raise RunnerError(_INVALID)
-        return Scan(self.route, finding.machine, (watch.reports[0], of_items), clock, skew)
+        return Scan(self.route, finding.machine, (watch.reports[0], of_items), clock, skew, blocked)
+
+
+def _describe_blocked(mount_point: str, paths: Sequence[str]) -> str:
+    """Return the phrase for the `paths` that are not watched, because `mount_point` does not respond."""
+    names = list(dict.fromkeys(paths))
+    subject = f"{join_names(names, 2)} {'is' if len(names) == 1 else 'are'}"
+    return shorten(f"{subject} not watched, because the file system at {mount_point} does not respond", 500)

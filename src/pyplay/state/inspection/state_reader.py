@@ -337,6 +337,7 @@ class _StateCollector:
                 answer.is_replaced = True
                 return
             answer.scan = await scanner.scan(remote)
+            answer.unwatched += answer.scan.blocked
             if not is_for_drift:
                 return
             contents = answer.scan.contents(self._ledger.codec)

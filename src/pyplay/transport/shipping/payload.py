@@ -35,7 +35,13 @@ CALL_PARTS = ("preload.py",)  # sent with the first call, so that the payload fi
 LOGIN_PARTS = ("login.py",)  # likewise, to a Runner that stays
 LIBRARY_PARTS = ("libraries.py",)  # sent with the first module that imports a library which the Runner can keep
 JOB_PARTS = ("module_utils/boot.py", "async_job.py")  # sent with the first async job
-WATCH_PARTS = ("module_utils/undo/__init__.py", "module_utils/undo/packing.py", "file_watch.py")  # with the first watch
+# Sent with the first watch.
+WATCH_PARTS = (
+    "module_utils/mounts.py",
+    "module_utils/undo/__init__.py",
+    "module_utils/undo/packing.py",
+    "file_watch.py",
+)
 ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
 _INDENT = re.compile(rb"^(?:    )+")
 _OPTIONAL_SPACE = re.compile(rb"(?<=[,:=+<>-]) | (?=[=+<>!-])")

@@ -12,6 +12,7 @@ import re
 import stat
 
 from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.mounts import Mounts
 
 TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
@@ -31,7 +32,10 @@ def safe_id(option: str, args: dict, left_homes: "dict[str, str]") -> "int | Non
     # A user's own group gets the user's number if that is free. Otherwise it might get that of a left home.
     options = ("uid", "gid") if option == "uid" and args["group"] is None else (option,)
     own, foreign = [], set()
+    mounts = Mounts()
     for home, name in sorted(left_homes.items()):
+        if mounts.blocking(home):
+            continue
         for each in options:
             number = _owner(os.path.realpath(home), each)
             if number is None or number not in order or not _is_free(each, number):
@@ -78,10 +82,17 @@ def inherited_directories(name: str, uid: int, homes: "list[str]", recorded: "di
     """
     if files.user_name(uid) not in (name, str(uid)):  # an alias, as `toor` is of root
         return ""
-    own = {os.path.realpath(home) for home in homes}
+    mounts = Mounts()
+
+    def responding(paths: "Iterable[str]") -> "Iterator[str]":
+        return (path for path in paths if not mounts.blocking(path))
+
+    own = set(map(os.path.realpath, responding(homes)))
     own.update(path for path, owner in recorded.items() if owner == name)
-    parents = {os.path.realpath(parent) for parent in (*_USUAL_PARENTS, *map(os.path.dirname, homes))}
-    candidates = {*recorded, *_children(parents)} - own
+    parents = set(map(os.path.realpath, responding((*_USUAL_PARENTS, *map(os.path.dirname, homes)))))
+    # In a parent that responds, only a mount point can block.
+    children = (path for path in _children(parents) if not (path in mounts.doubtful and mounts.blocking(path)))
+    candidates = {*responding(recorded), *children} - own
     inherited = sorted(path for path in candidates if os.path.basename(path) != name and _owner(path) == uid)
     if not inherited:
         return ""
@@ -97,6 +108,9 @@ def foreign_home(name: str, uid: "int | None", home: str, recorded: "dict[str, s
 
     `uid` is None if the host has yet to choose it.
     """
+    mounts = Mounts()
+    if mounts.blocking(home):
+        return ""
     real_home = os.path.realpath(home)
     owner = _owner(real_home)
     if owner is None or owner == uid:
@@ -108,8 +122,8 @@ def foreign_home(name: str, uid: "int | None", home: str, recorded: "dict[str, s
     if holder is None and uid is None:  # the user may get that very UID
         return ""
     # A home of root, as for an SFTP account, and a home shared with its owner are both common and deliberate.
-    is_deliberate = owner == 0 or (holder is not None and os.path.realpath(holder.pw_dir) == real_home)
-    if is_deliberate and recorded.get(real_home) != name:
+    is_shared = holder and not mounts.blocking(holder.pw_dir) and os.path.realpath(holder.pw_dir) == real_home
+    if (owner == 0 or is_shared) and recorded.get(real_home) != name:
         return ""
     described = "UID %d" % owner if holder is None else "UID %d (%s)" % (owner, holder.pw_name)
     advice = "if the files there are %s's, change their owner" % name

@@ -7,13 +7,16 @@ import os
 from typing import Any
 
 from pyplay.remote.module_utils import accounts, files
+from pyplay.remote.module_utils.mounts import Mounts
 from pyplay.remote.module_utils.undo.context import DONE, LeftInPlace
 
 
 def report_home(context: Any, item: dict) -> str:
     """Report the `home` of a removed user if it remains, with its numeric owner. Return DONE."""
     home = item["home"]
-    if os.path.isdir(home) and os.path.realpath(home) not in context.gone:
+    if Mounts().blocking(home):
+        context.reports[item["id"]] = {"reason": "its home directory does not respond, and may remain", "quote": home}
+    elif os.path.isdir(home) and os.path.realpath(home) not in context.gone:
         quote = "%s, owned by UID %d" % (home, os.stat(home).st_uid)
         context.reports[item["id"]] = {"reason": "its home directory remains", "quote": quote}
     return DONE

@@ -9,6 +9,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import files, replacing, trees
+from pyplay.remote.module_utils.mounts import mount_table
 from pyplay.remote.module_utils.undo import diffs
 from pyplay.remote.module_utils.undo.packing import pack, unpack
 
@@ -89,11 +90,7 @@ class UndoContext:
     @staticmethod
     def mount_points():
         """Return all mount points, including bind mounts; [] on systems without /proc."""
-        try:
-            lines = files.read_bytes("/proc/self/mountinfo").splitlines()
-        except OSError:
-            return []
-        return [os.fsdecode(line.split()[4].decode("unicode_escape").encode("latin-1")) for line in lines]
+        return [point for point, _, _ in mount_table()]
 
 
 def _open_parent(path):
