@@ -21,6 +21,7 @@ from pyplay.language.templating.old_forms import OLD_VALUE_HINT, spells_containe
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.own_variables import for_variable
 from pyplay.language.variables.trust import render_with_trust, resolve_tracking_data
+from pyplay.tasks.contract.values import for_keyword
 
 if TYPE_CHECKING:
     from collections.abc import Container
@@ -106,7 +107,8 @@ def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     """
     raw_apply = task.apply or {}
     rendered = {
-        keyword: logged(("apply",), _render_keyword, keyword, raw, templar) for keyword, raw in raw_apply.items()
+        keyword: logged(("apply",), for_keyword, keyword, _render_keyword, keyword, raw, templar)
+        for keyword, raw in raw_apply.items()
     }
     if rendered == raw_apply:
         return None

@@ -20,7 +20,7 @@ from pyplay.language.playbook.keywords import DESTINATION, TASK, Takes, keywords
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
-from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, resolve_keyword, truth
+from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, for_keyword, number, resolve_keyword, truth
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -125,7 +125,7 @@ def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Fa
     templar = templar if keyword == "when" else templar.at(Stage.ACTION)
     for condition in conditions:
         try:
-            verdict = logged((keyword, str(condition)), templar.check, condition)
+            verdict = logged((keyword, str(condition)), for_keyword, keyword, templar.check, condition)
         except AuthorError as error:
             raise error.with_prefix(f"{keyword}:") from error
         if not verdict.holds:
@@ -196,7 +196,7 @@ def without_omitted(templar: Templar, task: Task) -> Task:
     """Return `task` with keywords that render to `omit` replaced by their inherited values."""
     changes: dict[str, Any] = {}
     for name, inherited in task.outer.items():
-        raw = inherited_if_omitted(templar, getattr(task, name), inherited)
+        raw = for_keyword(name, inherited_if_omitted, templar, getattr(task, name), inherited)
         if raw is not getattr(task, name):
             changes[name] = raw
     return replace(task, **changes) if changes else task

@@ -11,6 +11,13 @@ a directory still to come:
     - {name: link change, file: {path: $D/l, src: d, state: link}}
     - {name: through it ~change, copy: {content: a, dest: $D/l/x}}
     - {name: other none, file: {path: $D/none, state: absent}}
+a command that supports check mode by itself:
+  tasks:
+    - name: tidy action
+      shell: "{{ 'ls' if ansible_check_mode else 'touch' }} $D/f"
+      check_mode: false
+      changed_when: false
+    - {name: tell action, command: touch $D/g, check_mode: false, changed_when: false, when: not ansible_check_mode}
 two tasks on one path:
   setup: printf 'a\nb\n' >f; mkdir d; touch d/g
   tasks:

@@ -15,5 +15,6 @@ already has the right content:
    together.
 
 So a step says two things. Its verdict, arguments and calls are certain, and the apply checks them. Its expectation
-decides only what a reader is shown. A task really runs only if `plan.model.read_only_tasks` allows that.
+decides only what a reader is shown. A task really runs only if `plan.model.read_only_tasks` allows that,
+and `withholding` does not object.
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -17,6 +18,8 @@ from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.hints import REPORTED_ONCE, hint_of
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.base.diagnostics.model import Diagnostic, Origin
     from pyplay.base.source.shapes import Result
     from pyplay.language.templating.templar import Templar
@@ -26,10 +29,23 @@ KEYWORD_ERROR_PREFIX = "Error processing keyword '{}':"
 """The prefix of the error message for a keyword. Users' scripts match on this text."""
 
 
+KEYWORD: ContextVar[str] = ContextVar("keyword", default="")
+"""The keyword that `for_keyword` is evaluating, or ""."""
+
+
+def for_keyword[T](keyword: str, evaluate: Callable[..., T], *args: Any) -> T:
+    """Return `evaluate(*args)`, which evaluates `keyword`. Those who watch reads can tell that from `KEYWORD`."""
+    token = KEYWORD.set(keyword)
+    try:
+        return evaluate(*args)
+    finally:
+        KEYWORD.reset(token)
+
+
 def resolve_keyword(templar: Templar, raw: object, keyword: str) -> Any:
     """Render a keyword's value. Raises AuthorError with the keyword prefixed to its message."""
     try:
-        return templar.resolve(raw)
+        return for_keyword(keyword, templar.resolve, raw)
     except AuthorError as error:
         raise error.with_prefix(KEYWORD_ERROR_PREFIX.format(keyword)) from error
 

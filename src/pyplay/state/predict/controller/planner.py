@@ -34,6 +34,7 @@ from pyplay.state.plan.model.steps import CONTROLLER, WHOLE_TASK, Expectation, H
 from pyplay.state.predict.controller.planned_rollouts import PlannedRollouts
 from pyplay.state.predict.controller.uncertainties import Uncertainties
 from pyplay.state.predict.worker.controller_files import ControllerFiles
+from pyplay.state.predict.worker.withholding import Withholding
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 
@@ -148,9 +149,15 @@ class Planner(Observer):
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
     ) -> None:
-        """Leave the inventory unknown if it is refreshed after a task that may change it."""
-        del iterator, hosts, handlers
+        """Leave the inventory unknown if it is refreshed after a task that may change it. Note an early end, too."""
+        del iterator, handlers
         self._publish_work()
+        if task.when and self._batch is not None and str(task.args.get("_raw_params")).startswith("end_"):
+            self._forecasts.refresh()
+            play = self._batch.play
+            for host in hosts:
+                templar = self._batch.context.variables.templar(host, play, task, connected=False)
+                Withholding(task, host, self._forecasts).note_ending(play, templar)
         if self._first_work and refreshes_inventory(task):
             self._unknown_inventory = f"the inventory that is refreshed after '{self._first_work}'"
             self._forecasts.add(CONTROLLER, Effect(task=self._first_work, marks=(REGROUPS,)))

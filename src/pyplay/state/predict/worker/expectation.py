@@ -149,7 +149,7 @@ class ItemExpectation:
 
     def _read_only_suggestion(self, step: Step) -> str:
         """Return the line of the setting `read_only_tasks` to suggest, if running the task would tell the plan more."""
-        is_candidate = step.harmless and not step.is_expected_idle
+        is_candidate = step.harmless and not (step.is_expected_idle or self._probe.withholding.is_withheld)
         may_run_already = any(each.preview.only_reads for each in self._outcomes or ())
         if not is_candidate or may_run_already or is_declared(self._task, self._item.context.settings):
             return ""

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 _HEADER_SIZE = 4  # bytes that hold the size of a record
 _LOCATIONS = b""  # the key of the records that map a machine's name to its location
+_WITHHELD = b"withheld"  # the key of the records behind `withheld`; no machine's key lacks quotes
 _ANY_MACHINE = "any machine"  # the name of the forecast behind `earlier_work`
 
 
@@ -53,6 +54,7 @@ class ForecastLog:
         self._forecasts: defaultdict[bytes, Forecast] = defaultdict(Forecast)
         self._empty_forecast = Forecast()
         self._locations: dict[str, str] = {}
+        self._withheld: dict[str, set[str]] = {}
         self.is_empty = True  # nothing is predicted for any machine
 
     def close(self) -> None:
@@ -84,7 +86,26 @@ class ForecastLog:
 
     def add(self, machine: str, effect: Effect) -> None:
         """Send `effect` to all workers."""
-        record = _record(self._key(machine), effect)
+        self._send(_record(self._key(machine), effect))
+
+    def set_withheld(self, name: str, host: str, *, is_withheld: bool) -> None:
+        """Tell all workers whether `name` depends on `ansible_check_mode` on `host`. See `withholding`."""
+        if is_withheld != (host in self.withheld().get(name, ())):
+            self._send(_record(_WITHHELD, (str.__str__(name), str.__str__(host), is_withheld)))
+
+    def withheld(self) -> Mapping[str, set[str]]:
+        """Return the hosts of each name that `set_withheld` has recorded, as of the last `refresh`."""
+        if _WITHHELD in self._unread:
+            with self._lock:
+                for name, host, is_withheld in self._take(_WITHHELD):
+                    hosts = self._withheld.setdefault(name, set())
+                    if is_withheld:
+                        hosts.add(host)
+                    else:
+                        hosts.discard(host)
+        return self._withheld
+
+    def _send(self, record: bytes) -> None:
         # On a cluster's worker, note the record directly. Reading it back would cost a round trip for each host.
         if inputs.view().is_remote:
             with self._lock:
@@ -133,7 +154,7 @@ class ForecastLog:
         """Keep `record` under its key, still pickled, until `_take` needs it."""
         key, _, pickled = record.partition(b"\n")
         self._unread[key].append(pickled)
-        if key != _LOCATIONS:
+        if key not in (_LOCATIONS, _WITHHELD):
             self.is_empty = False
 
 

@@ -93,6 +93,8 @@ class ItemDraft:
         if traits.is_temporary(self.item.task, args) and self.probe.temporary_paths.may_lead_out(args):
             return False
         task = self.item.task
+        if self.probe.withholding.is_withheld and traits_of(task.resolved_action).runs_command:
+            return task.check_mode is True
         if is_declared(task, self.item.context.settings):  # the setting `read_only_tasks` names the task
             return True
         # `changed_when: false` does not hide a removal, except in check mode or of a temporary path.

@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from pyplay.plugins.network.device import Device
     from pyplay.state.plan.model.steps import Transfer
     from pyplay.state.predict.worker.forecast_log import ForecastLog
+    from pyplay.state.predict.worker.withholding import Withholding
     from pyplay.tasks.remote import TaskRemote
 
 
@@ -92,9 +93,11 @@ class ItemProbe:
         forecasts: ForecastLog,
         wait_for_earlier_items: Callable[[int], Awaitable[None]],
         routes: dict[str, object],
+        withholding: Withholding,
     ) -> None:
         self.recorder = recorder
         self.forecasts = forecasts
+        self.withholding = withholding
         self._item = recorder.item
         self._wait_for_earlier_items = wait_for_earlier_items
         self._routes = routes
@@ -165,7 +168,7 @@ class ItemProbe:
         # `always_checks`: the real run uses check mode, too. `background` is set for a task with `async`.
         always_checks, _, background = self.recorder.note_options(templar, requested)
         may_run = is_marked_read_only(task, templar, self._item.context.settings) or self._is_needed_read()
-        really_runs = may_run and background is None and not self.forecast.has_work
+        really_runs = may_run and background is None and not (self.forecast.has_work or self.withholding.is_withheld)
         self.is_read_only_run = always_checks or really_runs
         diff = flag(templar, task.diff, "diff", default=True) and not self._item.outcome.private
         # An async job is probed in the foreground.
@@ -262,13 +265,17 @@ class ItemProbe:
         return finding
 
     async def needs_no_probe(self, call: ActionCall) -> bool:
-        """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError.
+        """Whether the item gets no probe, because it only waits, runs a command, or is withheld. Raises BecomeError.
 
         For some actions this also connects to the host, or notes in the forecast that the host may be created first.
         `files.has_changes` says that an earlier task changes something on the controller, and so may create the host.
         """
         task = call.task
         args = call.args
+        # Its arguments and `environment` were not rendered yet when `action_options` allowed it to run.
+        if not traits.is_read(task) and await self.withholding.withholds(call):
+            self.is_read_only_run = False
+            return True
         # `raw` and `script` contact no host in check mode, so connect here. Otherwise, later tasks would assume that a
         # host which is down is one that this task will create.
         if traits_of(task.resolved_action).name in ("raw", "script") and not self.files.has_changes:

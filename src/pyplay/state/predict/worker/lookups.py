@@ -1,8 +1,9 @@
 """Evaluate lookups, filters and tests during planning, or leave their results unknown until the apply.
 
-A result is unknown until the plan is applied in three cases: one of a lookup's terms is unknown, an earlier task may
-write a file that the function reads, or a lookup fails for what an earlier task may provide. A plugin may read any
-file. For results that the plan relies on, and that the apply checks, see `plan.snapshot.observations`.
+A result is unknown until the plan is applied in four cases: one of a lookup's terms is unknown, an earlier task may
+write a file that the function reads, a lookup fails for what an earlier task may provide, or it is withheld (see
+`withholding`). A plugin may read any file. For results that the plan relies on, and that the apply checks, see
+`plan.snapshot.observations`.
 
 For example, a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has
 not fetched it, so the lookup fails or returns the old key. That outcome is not stored in the snapshot, so the apply
@@ -37,6 +38,7 @@ from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, 
 from pyplay.state.plan.snapshot.observations import LOOKUP_WRITES, asks_outside, is_observation, read_again
 from pyplay.state.plan.snapshot.replay_keys import CURRENT, NESTED, during, key_of
 from pyplay.state.predict.worker.controller_files import ControllerFiles, Writer
+from pyplay.state.predict.worker.withholding import Withholding
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
@@ -90,6 +92,8 @@ def planned_result(call: Call, compute: Callable[[], Any], forecasts: ForecastLo
     """
     if call.kind == "lookup":
         _require_known_terms(call)
+    if asks_outside(call) and Withholding.withholds_lookup():
+        Unknown(f"the result of the lookup '{short_name(call.name)}', which depends on ansible_check_mode").refuse()
     files = ControllerFiles(forecasts)
     result = _result_after(files, call, partial(forecasts.outside_calls.lookup, call, compute), has_preview=has_preview)
     # An earlier task may outdate the result, so record that the apply must make the call again.

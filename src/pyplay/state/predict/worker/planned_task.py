@@ -28,6 +28,7 @@ from pyplay.state.predict.worker.planned_item import PlannedItem
 from pyplay.state.predict.worker.planned_variables import PlannedVariables
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.state.predict.worker.present_values import with_loop_variables
+from pyplay.state.predict.worker.withholding import Withholding
 from pyplay.state.recording.worker.attachments import Attachments, steps_of
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.state.recording.worker.task_recorder import TaskRecorder
@@ -81,6 +82,8 @@ class PlannedTask(TaskHooks):
         self._setup = setup
         self._recorder = TaskRecorder(run, setup.ledger_view)
         self._variables = PlannedVariables(run, work, setup.forecasts)
+        self._withholding = Withholding(run.task, run.host, setup.forecasts)
+        run.base = self._withholding.watch(run.base)
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
         self._items: dict[int, PlannedItem] = {}  # by loop position; look-ahead may start one a second time
         self._item_order = _ItemOrder(run)
@@ -88,7 +91,10 @@ class PlannedTask(TaskHooks):
 
     def skipped(self) -> TaskResult | None:
         """Return the task's result if it can be told at once that `when` skips it."""
-        return self._recorder.skipped()
+        self._withholding.cover_lookups()
+        if skipped := self._recorder.skipped():
+            self._withholding.pass_on(skipped, self._run.base)
+        return skipped
 
     async def run(self) -> TaskResult:
         """Plan the task, and return its result with its steps attached."""
@@ -96,6 +102,7 @@ class PlannedTask(TaskHooks):
             if skipped := self.skipped():
                 return skipped
             finished = await self._recorder.run_items(self)  # calls the hooks of the next section
+            self._withholding.pass_on(finished, self._run.base)
             return self._with_ledger_data(self._for_scheduler(finished))
 
     # -- the loop ------------------------------------------------------------------------------------------------
@@ -127,13 +134,16 @@ class PlannedTask(TaskHooks):
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
         """Plan `item`."""
+        self._withholding.cover_lookups()  # an earlier item may have planned the tasks of an `action_trigger`
         setup = self._setup
         recorder = self._recorder.recorder_of(item)
         recorder.only_shown = setup.only_shown
         if self._is_loop_unknown:
             recorder.position = WHOLE_TASK
         planned = PlannedItem(
-            ItemProbe(recorder, setup.forecasts, self._item_order.wait_for_earlier_items, setup.routes),
+            ItemProbe(
+                recorder, setup.forecasts, self._item_order.wait_for_earlier_items, setup.routes, self._withholding
+            ),
             self._conditions.uncertainty,
             self._reach_of_next_item(),
             self._variables,

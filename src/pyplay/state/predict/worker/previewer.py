@@ -98,6 +98,7 @@ class Previewer:
             runs_for_real = is_marked_read_only(task, templar, self._item.context.settings) or (
                 task.check_mode is None and is_reading_command(task, args)
             )
+            runs_for_real = runs_for_real and not self._probe.withholding.is_withheld
             if runs_for_real or traits.is_read(task):  # `is_read`: a module such as `stat`
                 is_needed = traits.is_read(task) or task.register or task.notify
                 answer = None
@@ -135,6 +136,8 @@ class Previewer:
             limit = self._assumptions.call(timeout_of, templar, task) if task.timeout is not None else None
             call = extra_call(self._probe, templar, args, diff=False, check_mode=check_mode)
             async with asyncio.timeout(limit or _MAX_READ_SECONDS):
+                if await self._probe.withholding.withholds(call):
+                    return None
                 answer = await self._probe.forecasts.outside_calls.action(call, action_of(task.resolved_action))
             return None if answer.get("skipped") else add_standard_keys(answer)
         return None
