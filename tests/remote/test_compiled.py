@@ -20,6 +20,7 @@ from pyplay.remote.sources import Sources
 from pyplay.transport.connection.local import LocalConnection
 from pyplay.transport.shipping.client import RunnerClient
 from pyplay.transport.shipping.interpreter import parse_hello
+from pyplay.transport.shipping.parts import Part
 from pyplay.transport.shipping.payload import runner_payload
 from pyplay.transport.shipping.prepared import BYTECODE, compile_pyc
 from pyplay.transport.shipping.result import parse_result
@@ -108,8 +109,10 @@ def _keeping(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
     monkeypatch.setattr(sys, "pycache_prefix", str(tmp_path / "kept"))
     runner_payload.cache_clear()
+    Part.of_builtin.cache_clear()
     yield
     runner_payload.cache_clear()
+    Part.of_builtin.cache_clear()
 
 
 @pytest.mark.long
