@@ -7,7 +7,7 @@ workers inherit.
 from __future__ import annotations
 
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
@@ -16,19 +16,41 @@ from pyplay.language.collections.finder import Collections
 from pyplay.language.inventory.patterns import select
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.layered import all_lookups
+lazy from pyplay.base.source.clear_text import ClearText
+lazy from pyplay.language.templating.secrecy.named import NamedSecrets
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.base.config.options import RunOptions
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.base.source.vault import VaultSecrets
     from pyplay.language.inventory.model import Inventory
+    from pyplay.language.playbook.model import Play, Role, Task
     from pyplay.language.templating.environment import TemplateEnvironment
     from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
     from pyplay.transport.shipping.search import ModuleSearch
+
+
+class Loaded(Protocol):
+    """What has been loaded of the playbooks so far, by id."""
+
+    @property
+    def plays(self) -> Mapping[int, Play]:
+        """The plays."""
+        ...
+
+    @property
+    def roles(self) -> Mapping[Any, Role]:
+        """The roles."""
+        ...
+
+    @property
+    def tasks(self) -> Mapping[int, Task]:
+        """The tasks."""
+        ...
 
 
 class PluginServices:
@@ -45,13 +67,33 @@ class PluginServices:
         directories: Sequence[str],
         *,
         inventory: Callable[[], Inventory],
+        loaded: Callable[[], Loaded],
         vault: VaultSecrets | None,
         secrets: SecretTexts,
         warn: Callable[[Diagnostic], None],
     ) -> None:
         self._options, self._settings, self.directories = options, settings, list(directories)
         self._inventory, self._vault, self._secrets, self._warn = inventory, vault, secrets, warn
+        self._loaded = loaded
         secrets.expects_short = bool(vault and vault.secrets)
+        if options.is_reviewed:
+            secrets.named = NamedSecrets(secrets, ClearText(self.source_locations))
+
+    def source_locations(self) -> Iterator[str]:
+        """Yield the directories and files that hold the sources of the playbooks, their roles and the inventory."""
+        loaded = self._loaded()
+        yield from self.directories
+        yield from (role.path for role in list(loaded.roles.values()))
+        for source in map(inputs.abspath, self._options.inventory_sources):
+            if source.startswith(tuple(f"{directory}/" for directory in self.directories)):
+                yield from (source, f"{source}/../group_vars", f"{source}/../host_vars", f"{source}/hosts")
+        names = [(play, name) for play in list(loaded.plays.values()) for name in play.vars_files]
+        for task in list(loaded.tasks.values()):
+            yield task.origin.path
+            names.append((loaded.plays.get(task.play_id), task.args.get("src")))
+        for play, name in names:
+            if play and isinstance(name, str) and not name.startswith(("/", "..")):
+                yield f"{play.basedir}/{name}"
 
     @cached_property
     def collections(self) -> Collections:

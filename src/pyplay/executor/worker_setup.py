@@ -172,6 +172,7 @@ def setup_of(
         settings,
         inputs.directories,
         inventory=lambda: inventory,
+        loaded=lambda: inputs,
         vault=inputs.vault,
         secrets=secrets,
         warn=notices,

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.language.templating.secrets import SecretTexts
 
 HIDDEN = "(hidden)"
-_ALSO_HIDDEN = "(also hidden)"  # on the new side, so that two hidden lines still differ
+ALSO_HIDDEN = "(also hidden)"  # on the new side, so that two hidden lines still differ
 _MAX_PLACES = 1000  # lines with a secret in one layout
 _WORD = re.compile(r"(\w+)")
 
@@ -39,6 +39,7 @@ class Writer:
 
     def __init__(self, action: str = "", arguments: Mapping[str, Any] | None = None) -> None:
         self._arguments = arguments or {}
+        self.is_task = bool(action)
         action = action.removeprefix(HANDED_OVER_PREFIX)
         self.action = "" if self._arguments.get("remote_src", traits_of(action).name == "assemble") else action
 
@@ -155,7 +156,7 @@ class OldText:
         """Return the two texts to show."""
         old, new = set(self._old), set(self._new)
         shown = self._added(new - old, old - new)
-        written = (text.partition(_ALSO_HIDDEN)[0] for text in shown.values())
+        written = (text.partition(ALSO_HIDDEN)[0] for text in shown.values())
         models = sorted({*written, *map(self._masked, self._own)})
         for number, line in enumerate(self._old, 1):
             if line in new and line not in shown:
@@ -187,7 +188,7 @@ class OldText:
             old_words = set(_WORD.findall("\n".join(removed))).difference(_WORD.findall(self._writer.text))
             return shown | {line: _without(old_words, self._masked(line)) for line in added - shown.keys()}
         models = sorted(self._secrets.mask(self._writer.text).split("\n"))
-        return shown | {line: _shared_start(self._masked(line), models, _ALSO_HIDDEN) for line in added - shown.keys()}
+        return shown | {line: _shared_start(self._masked(line), models, ALSO_HIDDEN) for line in added - shown.keys()}
 
 
 def _shared_start(line: str, models: Sequence[str], placeholder: str = HIDDEN) -> str:
@@ -205,7 +206,7 @@ def _shared_start(line: str, models: Sequence[str], placeholder: str = HIDDEN) -
 def _without(words: set[str], line: str) -> str:
     """Return `line` with everything hidden from the first to the last of `words` in it."""
     found = [word for word in _WORD.finditer(line) if word[0] in words]
-    return line[: found[0].start()] + _ALSO_HIDDEN + line[found[-1].end() :] if found else line
+    return line[: found[0].start()] + ALSO_HIDDEN + line[found[-1].end() :] if found else line
 
 
 def without_removed_lines(prepared: str) -> str:

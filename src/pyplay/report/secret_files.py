@@ -9,15 +9,18 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.clear_text import ClearText
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.model import DIGESTS, Resource, ResourceId, text_digest
-from pyplay.remote.module_utils.no_log import texts_in
-from pyplay.report.old_text import HIDDEN, OldText, Writer, layout_of, without_removed_lines
+from pyplay.remote.module_utils.no_log import MASK, texts_in
+from pyplay.report.old_text import ALSO_HIDDEN, HIDDEN, OldText, Writer, layout_of, without_removed_lines
+from pyplay.report.unused_secrets import UnusedSecrets
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
+    from pyplay.base.source.vault import VaultSecrets
     from pyplay.language.templating.secrets import SecretTexts
     from pyplay.ledger.old_secrets import OldSecrets
     from pyplay.ledger.store.sql import Ledger
@@ -40,13 +43,23 @@ class SecretFiles:
     """The files of one command that get one of `secrets`, or have had a secret. With `reveals`, nothing is hidden.
 
     Attributes:
+        clear_text: What a reviewer can read in the project.
         covers_all: Every file counts, because the ledger could not be asked.
         has_hidden: Whether a change was shown only in part, so that the output should say `HOW_TO_REVEAL`.
         hidden_texts: The hashes of the sides that were not shown in full. A registered result may bring them back.
         scopes_read: The machines about which the ledger has been asked.
     """
 
-    def __init__(self, secrets: SecretTexts, *, reveals: bool = False) -> None:
+    def __init__(
+        self,
+        secrets: SecretTexts,
+        clear_text: ClearText | None = None,
+        vault: VaultSecrets | None = None,
+        *,
+        reveals: bool = False,
+    ) -> None:
+        self.clear_text = clear_text or ClearText(tuple)
+        self._unused = UnusedSecrets(self.clear_text, vault)
         self._secrets, self._reveals = secrets, reveals
         self._names = set[str]()
         self._layouts: dict[str, str] = {}  # by the digest of the content
@@ -193,9 +206,26 @@ class SecretFiles:
             self.recognize([shown.get("before"), None if writer.action else shown.get("after")])
             self.hidden_texts.update(map(hash, old_text.hidden_sides))
             self.has_hidden |= bool(old_text.hidden_sides) and before != after
+        if self._secrets.named or not writer.is_task:  # the diffs of a regular run are not for review
+            shown |= self._without_unused_secrets(shown, writer)
         if isinstance(prepared, str) and self._secrets.spans(prepared):
             shown["prepared"] = without_removed_lines(self._secrets.mask(prepared))
         return shown
+
+    def _without_unused_secrets(self, diff: Diff, writer: Writer) -> dict[str, str]:
+        """Return the sides of `diff` that have text, without the secrets in the host's text that the run does not use.
+
+        They are not added to the run's secrets, which would hide all other lines of the file, too.
+        """
+        sides = {side: text for side in ("before", "after") if isinstance(text := diff.get(side), str)}
+        before, after = sides.get("before", ""), sides.get("after", "")
+        from_host = before if writer.action else f"{before}\n{after}"
+        for secret in sorted(self._unused.found_in(from_host) if from_host else (), key=len, reverse=True):
+            if not self._secrets.spans(secret):
+                placeholder = HIDDEN if secret not in after else MASK if secret in before else ALSO_HIDDEN
+                self.has_hidden |= placeholder != MASK
+                sides = {side: text.replace(secret, placeholder) for side, text in sides.items()}
+        return sides
 
     def secret_attributes(self, resource: Resource) -> set[str]:
         """Return the attributes of the existing `resource` that get a secret value, or have had one."""

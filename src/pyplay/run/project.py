@@ -32,9 +32,11 @@ from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.loader_services import InstalledServices
 from pyplay.run.passwords import vault_secrets
 from pyplay.run.run_options import run_options
+lazy from pyplay.base.source.clear_text import ClearText
+lazy from pyplay.language.templating.secrecy.named import NamedSecrets
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
     from pyplay.base.config.options import RunOptions
     from pyplay.base.source.shapes import Variables
@@ -138,7 +140,7 @@ class Project:
         """The files whose old text no diff may show."""
         from pyplay.report.secret_files import SecretFiles  # noqa: PLC0415  # most runs show no diffs
 
-        return SecretFiles(self.secrets, reveals=self.settings.diff_reveal)
+        return SecretFiles(self.secrets, self.clear_text, self.vault, reveals=self.settings.diff_reveal)
 
     @cached_property
     def run_id(self) -> str:
@@ -151,15 +153,29 @@ class Project:
     @cached_property
     def installed(self) -> PluginServices:
         """The installed collections, plugins and modules."""
-        return PluginServices(
+        installed = PluginServices(
             self.options,
             self.settings,
             self.directories,
             inventory=lambda: self.inventory,
+            loaded=lambda: self.loader,
             vault=self.vault,
             secrets=self.secrets,
             warn=self.warn,
         )
+        if self.options.is_reviewed:  # even those that no task uses: a file's old text may have them
+            supplied = NamedSecrets(self.secrets, self._clear_text_in(lambda: installed.directories))
+            supplied.add("", self.extra_vars, is_supplied=True)
+        return installed
+
+    @cached_property
+    def clear_text(self) -> ClearText:
+        """What a reviewer can read in the project. Ask it only once the playbooks are loaded."""
+        return self._clear_text_in(lambda: self.installed.source_locations())  # noqa: PLW0108  # both are made on demand
+
+    def _clear_text_in(self, locations: Callable[[], Iterable[str]]) -> ClearText:
+        # A job may have written the file of an `-e` into the checkout.
+        return ClearText(locations, (text[1:] for text in self.request.extra_vars if text.startswith("@")))
 
     @property
     def environment(self) -> TemplateEnvironment:

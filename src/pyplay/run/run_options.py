@@ -35,6 +35,7 @@ def run_options(
     return RunOptions(
         check=request.check,
         planning=request.planning,
+        is_reviewed=request.only_shown or not inputs.view().is_live,
         diff=(request.diff or settings.diff_always),
         forks=request.forks or settings.forks,
         parallelism=request.parallelism,

@@ -20,6 +20,7 @@ class RunOptions:
 
     check: bool = False
     planning: bool = False  # a plan is being made, so templates may meet values that are not known yet
+    is_reviewed: bool = False  # a plan or its apply, whose output may be posted for review
     diff: bool = False
     forks: int = 50
     parallelism: int | None = None  # how many tasks the graph strategy runs at once

@@ -79,6 +79,9 @@ class InputView:
         note_path(path)
         return os.fspath(path)
 
+    def recorded_content(self, path: str) -> bytes | None:
+        """Return the content of the file at the absolute `path` if a plan has recorded it. This records nothing."""
+
     def getcwd(self) -> str:
         """Return the working directory."""
         return os.getcwd()

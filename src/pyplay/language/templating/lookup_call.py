@@ -11,7 +11,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.source import inputs, read_log
+from pyplay.base.source import read_log
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.base.source.text import origin_of
 from pyplay.language.collections.homes import home_hint
@@ -54,6 +54,8 @@ def lookup_call(templar: Renderer, *, wantlist: bool = True) -> LookupCall:
     extra: dict[str, Any] = {}
     if environment.inventory_hostnames is not None:
         extra["inventory_hostnames"] = environment.inventory_hostnames
+    if environment.secrets.named is not None:
+        extra["keep_if_secret"] = partial(environment.secrets.named.add, is_supplied=True)
     return LookupCall(
         templar=templar,
         variables=VarsView(templar),
@@ -96,7 +98,7 @@ def run_lookup(
         raise LookupFailed(f"lookup '{name}': {str(error) or type(error).__name__}") from error
     if not effects.passes_values:  # results that were computed from a secret are secret, too
         templar.environment.secrets.derive((terms, options, decrypted_texts), results)
-    if not inputs.view().is_live and is_secret_store(name):  # plans are posted for review
+    if templar.environment.secrets.named and is_secret_store(name):  # plans are posted for review
         for text in texts_in(results):
             templar.environment.secrets.add(text, derived=True)
     return results

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from pyplay.language.templating.secrecy.cut import SecretStarts
+    from pyplay.language.templating.secrecy.named import NamedSecrets
 
 HAS_SECRET_CONTENT = "_ansible_has_secret_content"  # noqa: S105  # a key
 """The key of a result whose file has a secret. Its digests are masked, since they would let a reader test guesses."""
@@ -79,11 +80,13 @@ class SecretTexts:
 
     `expects_short` is set if the run has a vault password. Only then do templates look for secrets that are too short
     to search for; see `secrecy.short`. `hidden_names` are the variables that tasks with `no_log` have set. Nothing
-    is masked within the `public_names`.
+    is masked within the `public_names`. `named` is set in a plan and its apply, which know more secrets than a regular
+    run; see `secrecy.named`.
     """
 
     def __init__(self) -> None:
         self.expects_short = False
+        self.named: NamedSecrets | None = None
         self.hidden_names = frozenset[str]()
         self.public_names = PublicNames()
         self._hidden_values: dict[int, object] = {}  # by id, the values of those variables that were added

@@ -343,6 +343,8 @@ class Templar:
             return VarsVariable(self, rendered={}) if name == "vars" else self.environment.function(name)
         kind = raw.__class__
         value = raw if kind in ATOMS else self._render_variable(name, raw)
+        if (named := self.environment.secrets.named) is not None:
+            named.add(name, raw if kind in _MAPS or kind in _LISTS else value)
         if name in _LOGIN_PASSWORDS and isinstance(value, str):
             self.environment.secrets.add(value)
         if name in self.environment.secrets.hidden_names:
@@ -460,9 +462,12 @@ class Templar:
 
     def _recall_or_render(self, template: str, name: str = "") -> Any:
         """Like `_render_template`, but reuse an earlier result if that is sure to be the same. See `memo`."""
-        return self.environment.memo.value_of(
+        value = self.environment.memo.value_of(
             template, self.scope, lambda: self._render_template(template, name), self._are_current
         )
+        if (named := self.environment.secrets.named) is not None:
+            named.add_result(template, value)
+        return value
 
     def _are_current(self, inputs: RawValues) -> bool:
         """Whether each of the variables `inputs` has that raw value here."""

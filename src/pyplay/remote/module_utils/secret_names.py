@@ -10,11 +10,17 @@ SECRET_WORD = (
 _RELATED_WORD = r"pass|cred"
 _LOGIN_WORD = r"auth|cookie|-api$"  # the last as in X-JFrog-Art-Api
 _VAGUE_WORD = r"key|pw|pin\b|\bsig\b|signature|session"
+_ABOUT_SECRET = re.compile(r"^update_|_(path|file|dir|size|length|type|usage|method|plugin|algorithm|name)$")
 
 
 def names_secret(name: str) -> bool:
     """Whether the value of `name` is itself a secret, like that of `db_password` and unlike `password_file`."""
     return bool(re.search(SECRET_WORD + "$", name, re.IGNORECASE))
+
+
+def is_about_secret(name: str) -> bool:
+    """Whether `name` only says how a secret is kept or used, like `update_password` and `password_file`."""
+    return bool(_ABOUT_SECRET.search(name))
 
 
 def mentions_secret(name: str) -> bool:

@@ -14,9 +14,9 @@ from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.state.inspection.watch_settings import unmatchable_patterns, unwatchable_paths, watched_roots
 from pyplay.state.plan.model.removals import IS_PUBLIC
-from pyplay.state.plan.render.access_lines import public_syntax
+from pyplay.state.plan.render.access_lines import public_lines
 from pyplay.state.plan.render.host_names import host_groups
-from pyplay.state.plan.render.private_files import counted, public_changes
+from pyplay.state.plan.render.private_files import counted, has_public_changes
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -240,9 +240,9 @@ def masked(project: Project, document: dict[str, Any]) -> dict[str, Any]:
 def _shown_diff(project: Project, resource: ResourceId, diff: Mapping[str, Any]) -> str:
     """Return what may be shown of `diff`. No task of this run rendered either side, so both may hold old secrets."""
     is_private = not (project.shows_private_text or diff.get(IS_PUBLIC))
-    syntax = public_syntax([resource])
-    if is_private and not public_changes(text := diff_text(diff, safe=str), syntax):
-        return counted(text, syntax)
+    public = public_lines([resource], project.clear_text)
+    if is_private and not has_public_changes(text := diff_text(diff, safe=str), public):
+        return counted(text, public)
     shown = mask_value([project.secret_files.shown(diff, old_text.Writer())], project.secrets.mask)
     text = diff_text(shown, safe=str, context=max(0, project.settings.diff_context))
-    return counted(text, syntax) if is_private else text
+    return counted(text, public) if is_private else text

@@ -113,7 +113,8 @@ def confirm(
     """
     project, console, removals = remover.project, remover.console, orphans.removals
     hide = partial(mask_value, mask=project.secrets.mask)
-    document = orphans_document(orphans, hide, partial(diff_text, safe=str), shows_private=project.shows_private_text)
+    diffs = partial(diff_text, safe=str)
+    document = orphans_document(orphans, hide, diffs, project.clear_text, shows_private=project.shows_private_text)
     document.update(host_groups(by_scope(removals), project.inventory, hide))
     document["is_undo"] = operation == "undo"
     write_removals(console.output, document, has_causes=True)

@@ -1,20 +1,23 @@
 """Cron jobs, sudo rules and public keys are shown whatever their file's mode, and nothing else of a private file is."""
 
 import json
+import random
+import shlex
+import string
 
 import pytest
 
 from pyplay.ledger.resources.model import ResourceId
-from pyplay.state.plan.render.access_lines import public_line, public_syntax
+from pyplay.state.plan.render.access_lines import public_lines
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGU39tM+xU6Zq4W7NlZu4ExJqsCU/wRJSy2qyWLC8YgK ann@laptop"
 CRON, SUDO, KEYS = "/etc/cron.d/app", "/etc/sudoers.d/app", "/home/ann/.ssh/authorized_keys"
-JOB, RULE = "5 3 * * mon-fri root /bin/backup --all", "ann ALL=(ALL) NOPASSWD: /bin/backup"
+JOB, RULE = "5 3 * * mon-fri root /bin/backup", "ann ALL=(ALL) NOPASSWD: /bin/backup"
 LINES = {CRON: JOB, SUDO: RULE, KEYS: KEY}
 
 
-def shown(file, line):
-    return public_line(line, public_syntax([ResourceId("path", file)]))
+def shown(file, line, clear_text=()):
+    return public_lines([ResourceId("path", file)], clear_text).shown(line)
 
 
 @pytest.mark.parametrize(
@@ -35,7 +38,7 @@ def shown(file, line):
     ],
 )
 def test_a_job_a_rule_and_a_key_are_public(file, line):
-    assert shown(file, line) == line
+    assert shown(file, line, clear_text=line) == line
 
 
 @pytest.mark.parametrize(
@@ -44,6 +47,7 @@ def test_a_job_a_rule_and_a_key_are_public(file, line):
         (CRON, "PGPASSWORD=canary"),
         (CRON, 'PHRASE = "one two three four five six"'),
         (CRON, "# the old password was canary, see the wiki"),
+        (CRON, "#2024 the old password was canary, see the wiki"),
         (SUDO, "# the password of ann is=canary"),
         (SUDO, "PASSWORD = canary"),
         (KEYS, "# canary"),
@@ -57,28 +61,52 @@ def test_no_other_line_is_public(file, line):
 
 
 @pytest.mark.parametrize(
-    "command",
+    ("file", "line", "expected"),
     [
-        "PGPASSWORD=canary pg_dump",
-        "MYSQL_PWD='a canary' mysqldump",
-        "mysqldump -u root -pcanary",
-        "sshpass -p canary ssh",
-        "redis-cli -a Xq8canary1",
-        "/bin/backup 7f3acanary",
-        "backup --db-password canary",
-        "curl -u ann:canary",
-        'curl -H "Authorization: Bearer canary"',
-        'curl -H "X-Api-Key: canary"',
-        "curl https://ann:canary@example.com/",
-        "curl 'https://example.com/cron?key=canary'",
-        "curl https://example.com/ping/canary-7f3a-4c1e-9b55-0a1b2c3d",
+        (CRON, "@daily ann backup --all canary", "@daily ann backup --all ********"),
+        (CRON, "@daily ann PW='a canary' backup --to=canary", "@daily ann PW=******** backup --to=********"),
+        (CRON, "@daily ann cd /srv/shop && ./run >/dev/null 2>&1", "@daily ann cd /srv/shop && ./run >/dev/null 2>&1"),
+        (CRON, "@daily ann backup --to=/srv/canary 'srv shop'", "@daily ann backup --to=******** ********"),
+        (CRON, "@daily ann backup (known after apply) (hidden)", "@daily ann backup (known after apply) (hidden)"),
+        (CRON, "@daily ann backup 'canary | canary", "@daily ann backup ********"),
+        (CRON, "@daily ann login%canary", "@daily ann ********"),
+        ("/var/spool/cron/ann", "@daily backup canary", "@daily backup ********"),
+        ("/home/ann/crontab", "@daily backup canary", "@daily backup ********"),
+        (SUDO, "ann ALL=/bin/mysql -pcanary, /bin/service a stop", "ann ALL=/bin/mysql ********, /bin/service a stop"),
+        (KEYS, f'command="/bin/sync --to=canary" {KEY}', f'command="/bin/sync --to=********" {KEY}'),
+        (KEYS, f'environment="PW=canary" {KEY}', f'environment="PW=********" {KEY}'),
+        (KEYS, f'command="PW=canary sync" {KEY}', f'command="PW=******** sync" {KEY}'),
     ],
 )
-def test_a_password_in_a_command_is_masked_and_the_rest_is_shown(command):
-    line = shown(CRON, f"5 3 * * * root {command} && /bin/next")
-    assert "canary" not in line
-    assert line.startswith("5 3 * * * root ")
-    assert line.endswith(" && /bin/next")
+def test_only_the_arguments_that_the_project_has_are_shown(file, line, expected):
+    assert shown(file, line, {"", "--all", "--to=", "PW=", "srv", "shop"}) == expected
+
+
+COMMANDS = [
+    "{program} {}", "{program} -p{} db", "{program} --auth={} -v", "{program} -u ann:{} https://example.com/",
+    "PW={} {program}", "A=1 PW=$(echo {} | rev) {program}", "PW=`echo {}` {program}", "echo {} | {program}",
+    "{program} https://example.com/ping/{}", "cd /srv && {program} {} >> /var/log/out", "{program} <<< {}",
+]  # fmt: skip
+ALPHABETS = [string.ascii_lowercase, string.digits, string.hexdigits, string.ascii_letters + "+/=", "abcdefgh -"]
+QUOTINGS = [shlex.quote, json.dumps, lambda text: "".join(char if char.isalnum() else "\\" + char for char in text)]
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+def test_no_generated_password_is_shown(command):
+    generator = random.Random(command)
+    for _ in range(200):
+        alphabet = generator.choice([*ALPHABETS, string.ascii_letters + string.punctuation + " "])
+        password = "".join(generator.choices(alphabet, k=generator.randint(6, 30)))
+        program = generator.choice(["redis-cli", "/usr/bin/lftp", "./backup.sh"])
+        start = generator.choice(["5 3 * * * ", "@reboot "])
+        file, start = generator.choice([(CRON, f"{start}root "), ("/var/spool/cron/crontabs/ann", start)])
+        job = start + command.format(generator.choice(QUOTINGS)(password), program=program)
+        # What is shown does not depend on the password, as long as the project does not have it.
+        expected = shown(file, start + command.format("x", program=program))
+        assert shown(file, job) == expected, job
+        assert not any(password[at : at + 6] in shown(file, job) for at in range(len(password) - 5)), job
+        assert expected.startswith(start)
+        assert program in expected
 
 
 def write(pyplay, *tasks):

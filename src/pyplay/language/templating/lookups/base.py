@@ -105,6 +105,7 @@ class LookupCall:
             `template`, for example.
         template: The text of the template that calls the lookup.
         keep_secret: Masks a text in all output from then on.
+        keep_if_secret: Does so for a value, if the run takes its name for that of a secret.
     """
 
     templar: TemplarLike
@@ -117,6 +118,7 @@ class LookupCall:
     subdir: str = "files"
     template: str = ""
     keep_secret: Callable[[str], None] = _discard_secret
+    keep_if_secret: Callable[[str, object], None] = lambda _name, _value: None
 
     def is_user_written(self, term: object) -> bool:
         """Whether the user wrote `term`, either as the value of a variable or as a string literal in the template."""

@@ -34,6 +34,7 @@ def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -
         # the default is `undef()`, so describe what is missing
         if type(value) is Undefined and not getattr(value, "_undefined_name", None):
             value = Undefined(f"the environment variable '{name}' is not set")
+        call.keep_if_secret(name, value)
         values.append("" if value is None else value)
     return values
 

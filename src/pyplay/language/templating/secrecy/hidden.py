@@ -31,7 +31,7 @@ _SETTING = re.compile(r"[a-z]{1,12}(-[a-z]{1,8})?")  # such as `production` or `
 _PATH = re.compile(r"(/[a-z_.-]{1,24}([0-9][0-9.]{,4})?)+/?")  # such as `/srv/app`, but no path with a token in it
 _KEYWORDS = ("true", "false", "none", "null")
 _OUTPUT_KEYS = ("stdout", "stderr", "content")
-_DESCRIPTIVE_KEYS = frozenset({
+DESCRIPTIVE_KEYS = frozenset({
     "path", "dest", "src", "source", "name", "state", "mode", "owner", "group", "groups", "home", "shell", "cmd",
     "invocation", "start", "end", "delta", "skip_reason", "false_condition", "ansible_loop_var", "ansible_index_var",
 })  # fmt: skip
@@ -58,7 +58,7 @@ def hidden_texts(name: str, value: object, depth: int = 0) -> Iterator[str]:
         return
     elif isinstance(value, dict):
         for key, member in dict[Any, Any].items(cast("Any", value)):
-            if key not in _DESCRIPTIVE_KEYS:
+            if key not in DESCRIPTIVE_KEYS:
                 yield from hidden_texts(str(key), member, depth + 1)
     elif isinstance(value, list | Placeholder):
         for member in value.known_parts() if isinstance(value, Placeholder) else list[Any].copy(cast("Any", value)):

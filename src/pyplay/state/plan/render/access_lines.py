@@ -7,20 +7,25 @@ hidden, such as a crontab's variables, and comments. Source: crontab(5), sudoers
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.language.templating.secrecy.hidden import is_plain_word
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
-from pyplay.remote.module_utils.no_log import MASK, mask_logins
-from pyplay.remote.module_utils.secret_names import SECRET_WORD
+from pyplay.state.plan.render.commands import shown_arguments, shown_command
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection, Container
 
     from pyplay.ledger.resources.model import ResourceId
 
-# The module `cron` writes a job's name into a comment, and disables a job with a `#`.
-CRON_JOB = re.compile(r"#Ansible: |\s*+#?-?(@[a-z]++|[\d*~][\d*,/~-]*+(\s++[\w*,/~-]++){4})\s++\S")
+_JOB_NAME = "#Ansible: "  # the module `cron` writes a job's name into a comment, and disables a job with a `#`
+_UNKNOWN = re.escape(AFTER_APPLY)
+_NUMBERS = rf"(?:[\d*,/~-]|{_UNKNOWN})++"
+_NAMES = "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|mon|tue|wed|thu|fri|sat|sun"
+_SCHEDULE = re.compile(
+    rf"\s*+#?-?(@(?:[a-z]++|{_UNKNOWN})|{_NUMBERS}(\s++{_NUMBERS}){{2}}(\s++({_NUMBERS}|(?i:({_NAMES})[a-z]*+))++){{2}})\s++"
+)
+_SCHEDULE_AND_USER = re.compile(rf"{_SCHEDULE.pattern}([\w.-]++\s++)?")
+CRON_JOB = re.compile(rf"{_JOB_NAME}|{_SCHEDULE.pattern}\S")
 _SUDO_RULE = re.compile(
     r"\s*+(Defaults\b|[@#]include)"
     r"|\s*+(#\d|[^#\s])[^\s=]*+(\s++[^\s=]++)++\s*+="  # a user specification, or an alias
@@ -36,16 +41,39 @@ _BY_FILE = {
     re.compile(r"/(sudoers|sudoers\.d/[^/]+)$"): _SUDO_RULE,
     re.compile(r"/authorized_keys(2|(\.d)?/[^/]+)?$"): _PUBLIC_KEY,
 }
-_CREDENTIAL = re.compile(
-    rf"(?i)(?P<name>(?:{SECRET_WORD}|pass|pwd?|key|auth)[\"']?(?:=|(?<!(?-i:PASSWD)): *+)"
-    rf"|(?<!\S)--?(?:\w++-)?{SECRET_WORD} |\b(?:Bearer|Basic) "
-    r"""|\s(?:-u ?|--user[ =])["']?[\w.@-]++:"""
-    r"|\b(?:mysql|maria|mongo|sshpass)[^;|&]{0,200}?\s-p ?)"
-    r"""(?:"[^"$`]++"|'[^']++'|(?![/$~-])[^\s"'&;|`(]{4,})"""  # a literal, and neither a path nor a substitution
-)
-_ARGUMENT_WORD = re.compile(r"/\S*+|([A-Za-z0-9]{8,}+)")  # a path is matched only to skip it
-_URL = re.compile(r"https?://\S++")
-_TOKEN_IN_URL = re.compile(r"(?<=[/:])(?=[\w-]*?\d)[\w-]{20,}+")
+_SUDO_ARGUMENTS = re.compile(r"((?<![^\s,:=)!])/[^\s,]*+)((?:\\.|[^,])*+)")  # a program, and its arguments
+_KEY_ARGUMENTS = re.compile(r'(?i)(command="[^\s"=]*+(?!=)|(?:command|environment)=")((?:\\.|[^"])*+)')
+# A word such as `restart`, an option or a path. These say what a rule or a key permits.
+_PERMISSION = re.compile(r"[a-z][a-z_.@-]{,23}\d?\*?|--[a-z-]+|-\w|/[a-z_./*-]*|[*\\]|\"\"")
+_HAS_USER_FIELD = re.compile(r"/(etc/crontab|cron\.d/[^/]+)$")
+
+
+class PublicLines(NamedTuple):
+    """The lines with `syntax`, which are shown. Of a job's arguments, only those in `clear_text` are.
+
+    `has_user_field` is true of the system's cron files, in which a user's name follows the schedule.
+    """
+
+    syntax: re.Pattern[str]
+    clear_text: Container[str]
+    has_user_field: bool = False
+
+    def matches(self, line: str) -> bool:
+        """Whether `line` is public."""
+        return self.syntax.match(line.replace(AFTER_APPLY, "0")) is not None
+
+    def shown(self, line: str) -> str:
+        """Return what may be shown of `line`, or "" if it is not public."""
+        if not self.matches(line):
+            return ""
+        if self.syntax is not CRON_JOB:
+            arguments = _SUDO_ARGUMENTS if self.syntax is _SUDO_RULE else _KEY_ARGUMENTS
+            return arguments.sub(lambda each: each[1] + shown_arguments(each[2], self.clear_text, _PERMISSION), line)
+        if line.startswith(_JOB_NAME):
+            return line
+        start = (_SCHEDULE_AND_USER if self.has_user_field else _SCHEDULE).match(line)
+        end = start.end() if start else 0
+        return line[:end] + shown_command(line[end:], self.clear_text)
 
 
 def _syntax_of(resource: ResourceId) -> re.Pattern[str] | None:
@@ -63,22 +91,15 @@ def lists_logins(resource: ResourceId) -> bool:
     return _syntax_of(resource) in (_SUDO_RULE, _PUBLIC_KEY)
 
 
-def public_syntax(resources: Iterable[ResourceId]) -> re.Pattern[str]:
-    """Return the syntax of the lines that are public in each of `resources`. Public keys are public in any file."""
+def public_lines(resources: Collection[ResourceId], clear_text: Container[str]) -> PublicLines:
+    """Return the lines that are public in each of `resources`. Public keys are public in any file."""
     syntaxes = set(map(_syntax_of, resources))
     shared_syntax = syntaxes.pop() if len(syntaxes) == 1 else None
-    return shared_syntax or _PUBLIC_KEY
+    has_user_field = all(_has_user_field(resource) for resource in resources)
+    return PublicLines(shared_syntax or _PUBLIC_KEY, clear_text, has_user_field)
 
 
-def public_line(line: str, syntax: re.Pattern[str]) -> str:
-    """Return `line` if it has the public `syntax`, or else "". A password that its command spells out is masked."""
-    if not syntax.match(line.replace(AFTER_APPLY, "0")):
-        return ""
-    line = _URL.sub(lambda url: _TOKEN_IN_URL.sub(MASK, url[0]), mask_logins(line))
-    line = _CREDENTIAL.sub(rf"\g<name>{MASK}", line)
-    # A job on the host may have a secret that the project no longer uses, and that no run knows.
-    return _ARGUMENT_WORD.sub(_unless_token, line) if syntax is CRON_JOB else line
-
-
-def _unless_token(word: re.Match[str]) -> str:
-    return MASK if word[1] and not is_plain_word(word[1]) else word[0]
+def _has_user_field(resource: ResourceId) -> bool:
+    if resource.kind == "cron":  # the module writes a user into any `cron_file`
+        return resource.identity.startswith("/")
+    return _HAS_USER_FIELD.search(resource.file) is not None

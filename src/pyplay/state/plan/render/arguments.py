@@ -21,13 +21,12 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.model import DIGESTS
 from pyplay.remote.module_utils.no_log import MASK, mask_logins
-from pyplay.remote.module_utils.secret_names import may_be_secret, names_secret
+from pyplay.remote.module_utils.secret_names import is_about_secret, may_be_secret, names_secret
 from pyplay.report.places import without_password_in
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.traits import TEXT_OPTIONS
 from pyplay.state.plan.model.values import Pending, is_known
-from pyplay.state.plan.render.access_lines import public_line
-from pyplay.state.plan.render.private_files import syntax_of_step
+from pyplay.state.plan.render.commands import shown_command
 from pyplay.tasks.actions.spec import options_in
 from pyplay.tasks.actions.tables import builtin_table
 
@@ -36,20 +35,18 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.state.plan.model.schema import Hide
+    from pyplay.state.plan.render.access_lines import PublicLines
 
 
 SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
 """The options that say what a task acts on, such as a path. They are shown for any module."""
 
 _NOT_SHOWN = "(not shown without --diff)"
-_ANY_SCHEDULE = "@daily "  # turns a command into a whole line of a crontab
 _FILE_OPTIONS = options_in({"options": {}, "file_options": True})
 _NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # the position before `?name=` or `&name=` in a query or a form
 # A name with the separator before its value: `token=`, `"token": ` or `<token>`. The group is the name.
 _NAME = re.compile(r"""(?<![\w./@%\[\]-])([\w.%\[\]-]++)\\?["']? *+[=:>] *+""")
 _SCHEME = re.compile(r"\b((?:Bearer|Basic) )\S+")  # the credentials in an HTTP `Authorization` header
-# An option that concerns a secret but does not hold one, such as `update_password` or `password_file`.
-_ABOUT_SECRET = re.compile(r"^update_|_(path|file|dir|size|length|type|usage|method|plugin|algorithm|name)$")
 # A private key in PEM format, or the hash of a password, such as `$6$…` or `{SSHA}…`.
 _KEY_OR_HASH = re.compile(r"PRIVATE KEY|\$(\d[a-z]?|y|apr1|argon2\w*)\$\S{8}|^\{S?SHA\d*\}")
 _TOKEN = re.compile(r"[\w+=.-][\w+/=.-]*")  # one word that is no path
@@ -59,12 +56,12 @@ _LONG_WORD = re.compile(r"[A-Za-z0-9]{20,}")
 class ShownArguments:
     """The arguments of `step`, which has no `no_log`. `hide` masks the secrets in a value.
 
-    If the step writes a file that `is_private_file`, the options that hold its text show only their public lines.
+    If the step writes a private file, the options that hold its text show only the `public` lines.
     """
 
-    def __init__(self, step: Step, hide: Hide, *, is_private_file: bool = False) -> None:
+    def __init__(self, step: Step, hide: Hide, public: PublicLines | None = None) -> None:
         self._step = step
-        self._text_options = TEXT_OPTIONS if is_private_file else ()  # the options that show only their public lines
+        self._public = public
         self._hide = hide
         self._traits = traits_of(step.action)
         self._table = builtin_table(self._traits.name)  # its `names` map each alias to the option's main name
@@ -206,8 +203,8 @@ class ShownArguments:
 
     def _shown(self, name: str) -> Any:
         """Return the value of an argument without its secrets."""
-        if self._table.names.get(name, name) in self._text_options:
-            return self._public_text(name)
+        if self._public and self._table.names.get(name, name) in TEXT_OPTIONS:
+            return self._public_text(name, self._public)
         option = self._option(name)
         value = self._hide(self._value(name))
         if self._traits.is_third_party:
@@ -218,14 +215,12 @@ class ShownArguments:
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         return without_credentials(value)
 
-    def _public_text(self, name: str) -> str:
+    def _public_text(self, name: str, public: PublicLines) -> str:
         """Return the public lines of an argument that holds text of a private file."""
         text = str(self._hide(self._value(name)))
-        syntax = syntax_of_step(self._step)
         if self._traits.name == "cron" and read_boolean(self._arguments.get("env", False)) is False:
-            # A `job` is only the command, but the syntax is that of a whole line.
-            return public_line(_ANY_SCHEDULE + text, syntax).removeprefix(_ANY_SCHEDULE)
-        lines = (public_line(line, syntax) or _NOT_SHOWN for line in text.splitlines())
+            return shown_command(text, public.clear_text)
+        lines = (public.shown(line) or _NOT_SHOWN for line in text.splitlines())
         return "\n".join(line for line, _ in groupby(lines)) or _NOT_SHOWN
 
     def _without_likely_secrets(self, name: str, value: Any, siblings: Mapping[str, Any]) -> Any:
@@ -252,7 +247,7 @@ def _is_named_like_secret(name: str, siblings: Mapping[str, Any]) -> bool:
     """Whether the option `name`, which does not declare `no_log`, is likely to hold a secret."""
     if name == "value":  # as beside `option: password`
         return any(isinstance(each, str) and names_secret(each) for each in siblings.values())
-    return "header" in name or (may_be_secret(name) and not _ABOUT_SECRET.search(name))
+    return "header" in name or (may_be_secret(name) and not is_about_secret(name))
 
 
 def _keeps_content(resource: Resource) -> bool:

@@ -31,7 +31,7 @@ from pyplay.state.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verd
 from pyplay.state.plan.model.values import may_become
 from pyplay.state.plan.render.arguments import ShownArguments
 from pyplay.state.plan.render.overview import overview_document
-from pyplay.state.plan.render.private_files import counted, private_steps, public_changes, syntax_of_step
+from pyplay.state.plan.render.private_files import counted, has_public_changes, private_steps, public_lines_of
 from pyplay.state.plan.render.removals_document import orphans_document, pending_work_document, removal_document
 from pyplay.state.plan.render.secret_diffs import file_names
 
@@ -92,7 +92,7 @@ def document_of(
         "skipped_hosts": _if_set(hide(plan.skipped_hosts)),
         "owed": _if_set(mask_texts(pending_work_document(plan.pending_work), hide)),
         **masked_overview,
-        "orphans": orphans_document(plan.orphans, hide, diff_text, shows_private=shows_private),
+        "orphans": orphans_document(plan.orphans, hide, diff_text, files.clear_text, shows_private=shows_private),
         "groups": groups,
     }
     return _without_omitted(document)
@@ -163,7 +163,8 @@ def _step(
 ) -> StepDocument:
     """Return the JSON object for `step`."""
     files.recognize_keys([step.arguments, step.shown.arguments, step.shown.keywords])
-    arguments = ShownArguments(step, hide, is_private_file=is_private_file)
+    public_lines = public_lines_of(step, files.clear_text) if is_private_file else None
+    arguments = ShownArguments(step, hide, public_lines)
     # The text of a file is left to its diff, which knows what to hide.
     with_text = not (_shows_all_text(step, diff) or step.keywords.hides_diff or files.includes(file_names(step)))
     describe = partial(
@@ -233,7 +234,7 @@ def _step(
         "removes": _if_set(outlook.removes),
         "declaration": _if_set(outlook.declaration and hide(outlook.declaration)),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
-        "diff": hide(counted(diff, syntax_of_step(step))) if is_private_file else diff,
+        "diff": hide(counted(diff, public_lines)) if public_lines else diff,
     }
     return _without_omitted(document)
 
@@ -314,7 +315,7 @@ def _diff_texts(
         diffs = [without_unknown_deletions(diff) for diff in _informative_diffs(step)]
         if key in private:  # its lines are only counted, unless some are public
             texts[key] = diff_text(diffs)
-        if key not in private or public_changes(texts[key], syntax_of_step(step)):
+        if key not in private or has_public_changes(texts[key], public_lines_of(step, files.clear_text)):
             texts[key] = diff_text(hide([files.shown(diff, writer) for diff in diffs]))
     return texts
 

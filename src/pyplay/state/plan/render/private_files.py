@@ -15,11 +15,10 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.model import Change, ResourceId, is_open_to_others
 from pyplay.remote.module_utils.readability import keeps_readable
 from pyplay.report.secret_files import path_in
-from pyplay.state.plan.render.access_lines import CRON_JOB, public_line, public_syntax
+from pyplay.state.plan.render.access_lines import CRON_JOB, PublicLines, public_lines
 
 if TYPE_CHECKING:
-    import re
-    from collections.abc import Collection, Iterable
+    from collections.abc import Collection, Container, Iterable
 
     from pyplay.ledger.resources.model import Resource
     from pyplay.state.plan.model.steps import Plan, Step
@@ -86,17 +85,18 @@ def _writes_private_file(step: Step, restricted: Collection[_Path], uncreated: C
     return any(path in restricted or (path in uncreated and not sets_public_mode) for path in paths)
 
 
-def syntax_of_step(step: Step) -> re.Pattern[str]:
-    """Return the `public_syntax` of the files that `step` writes."""
+def public_lines_of(step: Step, clear_text: Container[str]) -> PublicLines:
+    """Return the `public_lines` of the files that `step` writes."""
+    args = step.arguments or step.shown.arguments or {}
     if traits_of(step.action.removeprefix(HANDED_OVER_PREFIX)).name == "cron":
-        return CRON_JOB
+        return PublicLines(CRON_JOB, clear_text, has_user_field=bool(args.get("cron_file")))
     resources = [resource.id for resource in (*step.resources, *step.outlook.preview) if not resource.implied]
-    return public_syntax(resources or [ResourceId("path", path_in(step.arguments or step.shown.arguments or {}))])
+    return public_lines(resources or [ResourceId("path", path_in(args))], clear_text)
 
 
-def public_changes(diff: str, syntax: re.Pattern[str]) -> list[str]:
-    """Return the lines with the public `syntax` that the unified `diff` adds or removes, with their signs."""
-    return [line[0] + text for line in _changes(diff) if (text := public_line(line[1:], syntax))]
+def has_public_changes(diff: str, public: PublicLines) -> bool:
+    """Whether the unified `diff` adds or removes one of the `public` lines."""
+    return any(public.matches(line[1:]) for line in _changes(diff))
 
 
 def _changes(diff: str) -> list[str]:
@@ -104,13 +104,13 @@ def _changes(diff: str) -> list[str]:
     return [line for line in lines if line.startswith(("+", "-"))]
 
 
-def counted(diff: str, syntax: re.Pattern[str]) -> str:
-    """Return the `public_changes` in the unified `diff` of a private file, and the number of its other changes."""
-    public = public_changes(diff, syntax)
-    others = Counter(line[0] for line in _changes(diff)) - Counter(line[0] for line in public)
+def counted(diff: str, public: PublicLines) -> str:
+    """Return the `public` lines that the unified `diff` of a private file changes, and the number of the others."""
+    shown = [line[0] + text for line in _changes(diff) if (text := public.shown(line[1:]))]
+    others = Counter(line[0] for line in _changes(diff)) - Counter(line[0] for line in shown)
     added, removed = others["+"], others["-"]
-    text = "".join(f"{line}\n" for line in public)
+    text = "".join(f"{line}\n" for line in shown)
     if not (added or removed):
         return text or diff
-    lines = f"{'other ' if public else ''}line{'s' * (added != 1)}"
+    lines = f"{'other ' if shown else ''}line{'s' * (added != 1)}"
     return f"{text}private file: {added} {lines} added, {removed} removed; --diff shows them\n"

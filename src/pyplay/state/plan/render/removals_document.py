@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.state.plan.model.removals import IS_PUBLIC, NO_LONGER_EXISTS, Disposition, Orphans, Removal
-from pyplay.state.plan.render.access_lines import public_line, public_syntax
+from pyplay.state.plan.render.access_lines import public_lines
 from pyplay.state.plan.render.private_files import counted
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 
     from pyplay.history.pending_work import PendingWork
     from pyplay.state.plan.model.schema import (
@@ -41,7 +41,7 @@ _OTHER_KEY = (
 
 
 def orphans_document(
-    orphans: Orphans, hide: Hide, diff_text: Callable[..., str], *, shows_private: bool
+    orphans: Orphans, hide: Hide, diff_text: Callable[..., str], clear_text: Container[str], *, shows_private: bool
 ) -> OrphansDocument:
     """Return the document of `orphans`. Machines with the same removals form one group. `hide` masks secrets.
 
@@ -54,7 +54,7 @@ def orphans_document(
         item = removal_document(removal, hide)
         if orphans.defers_handlers and "handlers" in item:
             item["handlers_pending"] = item.pop("handlers")
-        _add_diff(item, removal, hide, diff_text, shows_private=shows_private)
+        _add_diff(item, removal, hide, diff_text, clear_text, shows_private=shows_private)
         items_by_scope[removal.key.scope].append(item)
         removals_by_scope[removal.key.scope].append(removal)
     alike: defaultdict[str, list[str]] = defaultdict(list)  # the scopes whose removals look the same, by that JSON
@@ -86,7 +86,13 @@ def orphans_document(
 
 
 def _add_diff(
-    item: RemovalDocument, removal: Removal, hide: Hide, diff_text: Callable[..., str], *, shows_private: bool
+    item: RemovalDocument,
+    removal: Removal,
+    hide: Hide,
+    diff_text: Callable[..., str],
+    clear_text: Container[str],
+    *,
+    shows_private: bool,
 ) -> None:
     """Add to `item` how `removal` changes its file. If the resource is a line that remains, name it by its text."""
     if not removal.probe.diff:
@@ -95,12 +101,12 @@ def _add_diff(
     context = {} if removal.key.kind == "path" else {"context": 0}
     diff = diff_text(hide(dict(removal.probe.diff)), **context)
     is_shown = shows_private or removal.probe.diff.get(IS_PUBLIC)
-    syntax = public_syntax([removal.key.id])
+    public = public_lines([removal.key.id], clear_text)
     if removal.changes or not removal.remains:
-        item["diff"] = diff if is_shown else counted(diff, syntax)
+        item["diff"] = diff if is_shown else counted(diff, public)
         return
     line = _only_removed_line(diff)
-    if shown_line := line if is_shown else public_line(line, syntax):
+    if shown_line := line if is_shown else public.shown(line):
         item["label"] = f"'{shown_line}' in {hide(removal.key.id.file)}"
 
 

@@ -167,6 +167,11 @@ class SnapshotView(inputs.InputView, ABC):
         record = self._recall(CONTENT, absolute, str)
         return record if isinstance(record, bytes) else absolute
 
+    def recorded_content(self, path: str) -> bytes | None:
+        """Return the recorded bytes of a file, if there are any."""
+        record = self.records.get(f"{CONTENT} {path}")
+        return record if isinstance(record, bytes) else None
+
     def getcwd(self) -> str:
         """Return the directory in which the plan was made."""
         return self._directory
