@@ -217,14 +217,15 @@ class SecretFiles:
 
         They are not added to the run's secrets, which would hide all other lines of the file, too.
         """
-        sides = {side: text for side in ("before", "after") if isinstance(text := diff.get(side), str)}
+        sides: dict[str, str] = {side: text for side in ("before", "after") if isinstance(text := diff.get(side), str)}
         before, after = sides.get("before", ""), sides.get("after", "")
         from_host = before if writer.action else f"{before}\n{after}"
         for secret in sorted(self._unused.found_in(from_host) if from_host else (), key=len, reverse=True):
             if not self._secrets.spans(secret):
                 placeholder = HIDDEN if secret not in after else MASK if secret in before else ALSO_HIDDEN
                 self.has_hidden |= placeholder != MASK
-                sides = {side: text.replace(secret, placeholder) for side, text in sides.items()}
+                for side, text in sides.items():
+                    sides[side] = text.replace(secret, placeholder)
         return sides
 
     def secret_attributes(self, resource: Resource) -> set[str]:

@@ -15,7 +15,7 @@ import datetime as dt
 import re
 from functools import cached_property
 from itertools import groupby, islice
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.secrecy import exact, forms, hidden, index, short
@@ -27,7 +27,6 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from pyplay.language.templating.secrecy.cut import SecretStarts
-    from pyplay.language.templating.secrecy.named import NamedSecrets
 
 HAS_SECRET_CONTENT = "_ansible_has_secret_content"  # noqa: S105  # a key
 """The key of a result whose file has a secret. Its digests are masked, since they would let a reader test guesses."""
@@ -75,6 +74,16 @@ def _rank_of(secret: str) -> int:
     return _ORIGINAL
 
 
+class NameRule(Protocol):
+    """Finds secrets by their names. See `secrecy.named.NamedSecrets`."""
+
+    def add(self, name: str, value: object, *, is_supplied: bool = False) -> None:
+        """Add the secrets in the `value` of `name`."""
+
+    def add_result(self, template: str, value: object) -> None:
+        """Add the secrets in `value`, the result of `template`."""
+
+
 class SecretTexts:
     """The texts that must not be shown: decrypted vault values and values derived from them, in order of use.
 
@@ -86,7 +95,7 @@ class SecretTexts:
 
     def __init__(self) -> None:
         self.expects_short = False
-        self.named: NamedSecrets | None = None
+        self.named: NameRule | None = None
         self.hidden_names = frozenset[str]()
         self.public_names = PublicNames()
         self._hidden_values: dict[int, object] = {}  # by id, the values of those variables that were added
