@@ -87,7 +87,9 @@ class PluginServices:
         for source in map(inputs.abspath, self._options.inventory_sources):
             if source.startswith(tuple(f"{directory}/" for directory in self.directories)):
                 yield from (source, f"{source}/../group_vars", f"{source}/../host_vars", f"{source}/hosts")
-        names = [(play, name) for play in list(loaded.plays.values()) for name in play.vars_files]
+        names: list[tuple[Play | None, Any]] = [
+            (play, name) for play in list(loaded.plays.values()) for name in play.vars_files
+        ]
         for task in list(loaded.tasks.values()):
             yield task.origin.path
             names.append((loaded.plays.get(task.play_id), task.args.get("src")))

@@ -189,6 +189,17 @@ def test_a_secret_stays_hidden_when_it_comes_and_when_it_goes(pyplay, job, keywo
 
 
 @pytest.mark.long
+def test_an_old_job_is_shown_although_its_file_gets_a_secret(pyplay):
+    path = pyplay.root / CRON[1:]
+    path.parent.mkdir(parents=True)
+    path.write_text("1 1 * * * ann /bin/old canary1\n")
+    write(pyplay, task_for("copy", path, f"{JOB} --all -p{{{{ db_password }}}}"))
+    plan = output(pyplay, "plan", "site.yml", "-e", "db_password=canary2")
+    assert "-1 1 * * * ann /bin/old ********\n" in plan
+    assert f"+{JOB} --all -p********\n" in plan
+
+
+@pytest.mark.long
 def test_the_removal_of_a_rule_that_existed_before_shows_it(pyplay):
     file = "{{ playbook_dir }}/sudoers.d/"
     write(

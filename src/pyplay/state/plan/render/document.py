@@ -29,6 +29,7 @@ from pyplay.report.unified import line_changes
 from pyplay.state.plan.model.reversibility import is_saved, why_irreversible
 from pyplay.state.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, may_keep_content
 from pyplay.state.plan.model.values import may_become
+from pyplay.state.plan.render.access_lines import CRON_JOB
 from pyplay.state.plan.render.arguments import ShownArguments
 from pyplay.state.plan.render.overview import overview_document
 from pyplay.state.plan.render.private_files import counted, has_public_changes, private_steps, public_lines_of
@@ -315,8 +316,13 @@ def _diff_texts(
         diffs = [without_unknown_deletions(diff) for diff in _informative_diffs(step)]
         if key in private:  # its lines are only counted, unless some are public
             texts[key] = diff_text(diffs)
-        if key not in private or has_public_changes(texts[key], public_lines_of(step, files.clear_text)):
-            texts[key] = diff_text(hide([files.shown(diff, writer) for diff in diffs]))
+            public = public_lines_of(step, files.clear_text)
+            if not has_public_changes(texts[key], public):
+                continue
+            if public.syntax is CRON_JOB:  # `counted` shows no argument that may be an old secret
+                texts[key] = hide(texts[key])
+                continue
+        texts[key] = diff_text(hide([files.shown(diff, writer) for diff in diffs]))
     return texts
 
 
