@@ -15,7 +15,7 @@ import datetime as dt
 import re
 from functools import cached_property
 from itertools import groupby, islice
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.secrecy import exact, forms, hidden, index, short
@@ -74,16 +74,28 @@ def _rank_of(secret: str) -> int:
     return _ORIGINAL
 
 
+class NameRule(Protocol):
+    """Finds secrets by their names. See `secrecy.named.NamedSecrets`."""
+
+    def add(self, name: str, value: object, *, is_supplied: bool = False) -> None:
+        """Add the secrets in the `value` of `name`."""
+
+    def add_result(self, template: str, value: object) -> None:
+        """Add the secrets in `value`, the result of `template`."""
+
+
 class SecretTexts:
     """The texts that must not be shown: decrypted vault values and values derived from them, in order of use.
 
     `expects_short` is set if the run has a vault password. Only then do templates look for secrets that are too short
     to search for; see `secrecy.short`. `hidden_names` are the variables that tasks with `no_log` have set. Nothing
-    is masked within the `public_names`.
+    is masked within the `public_names`. `named` is set in a plan and its apply, which know more secrets than a regular
+    run; see `secrecy.named`.
     """
 
     def __init__(self) -> None:
         self.expects_short = False
+        self.named: NameRule | None = None
         self.hidden_names = frozenset[str]()
         self.public_names = PublicNames()
         self._hidden_values: dict[int, object] = {}  # by id, the values of those variables that were added
