@@ -431,15 +431,15 @@ def test_running_modules_end_with_the_runner(tmp_path: Path, how: str) -> None:
 
 
 @pytest.mark.long
-def test_a_runner_that_stopped_answering_is_lost(tmp_path: Path) -> None:
-
+@pytest.mark.parametrize("size", [0, 1 << 20], ids=["small call", "call that fills the pipe"])
+def test_a_runner_that_stopped_answering_is_lost(size: int) -> None:
     async def go() -> None:
         connector, client = await start_client(limits=SessionLimits(patience=1))
         pids = pids_of(client.marker)
         for pid in pids:
             os.kill(pid, signal.SIGSTOP)
         with pytest.raises(HostUnreachable, match=r"has been silent.*may still be running"):
-            await client.call(builder().build("ping"), {})
+            await client.call(builder().build("ping"), {"data": "x" * size})
         for pid in pids:
             os.kill(pid, signal.SIGCONT)
         await client.close()

@@ -26,7 +26,7 @@ from pyplay.transport.shipping.heartbeat import Heartbeat
 from pyplay.transport.shipping.module_call import EARLY_PIPELINE, CallHeld, ModuleCall, PipelinePlace, RunnerStale
 from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.result import CallResult
-from pyplay.transport.shipping.upload import PIECE, Upload
+from pyplay.transport.shipping.upload import Upload
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
@@ -207,12 +207,10 @@ class RunnerSession:
         call.status.state, call.status.session, call.status.received = CallState.SENT, self, 0
         call.clock_offset = self._clock_offset()
         self._write(data)
-        return self._wait_for_result(self._number, call, large=len(data) > PIECE)
+        return self._wait_for_result(self._number, call)
 
-    async def _wait_for_result(self, number: int, call: _Call, *, large: bool) -> CallResult:
+    async def _wait_for_result(self, number: int, call: _Call) -> CallResult:
         try:
-            if large:
-                await self._process.drain()
             return await call.answer
         except asyncio.CancelledError:
             if self._fatal_error is None:
