@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
 PREDICTED_RESULT_KEY = "_ansible_foreseen"
 """The result key that holds the `Unknown` which later tasks see instead of the result."""
+_CLOCK_FACTS = ("ansible_date_time", "ansible_uptime_seconds")
 _STABLE_FACTS = (
     "architecture", "bios_", "board_", "chassis_", "date_time", "discovered_interpreter", "distribution", "effective_",
     "env", "form_factor", "gather_subset", "machine", "module_setup", "os_family", "pkg_mgr", "processor", "product_",
@@ -171,11 +172,12 @@ def facts_changed_by(forecast: Forecast, fact_path: str = "") -> dict[str, str]:
 
 
 def altered_facts(current: object, forecast: Forecast) -> list[str]:
-    """Return the names of the facts in `current` that the steps in `forecast` may change."""
+    """Return the names of the facts in `current` that the steps in `forecast` may change, or that time does."""
     if not is_map(current):
         return []
     facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in current)
-    return [name for name, value in predicted_facts(facts, forecast).items() if isinstance(value, Unknown)]
+    predicted = predicted_facts(facts, forecast)
+    return [name for name in facts if isinstance(predicted[name], Unknown) or name in _CLOCK_FACTS]
 
 
 def fact_names_in(answer: ResultView) -> list[str]:
