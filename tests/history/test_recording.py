@@ -14,7 +14,7 @@ import pytest
 from starts import PYPLAY
 from waiting import shell_wait, wait_until
 
-from pyplay.history.origin import git_revision
+from pyplay.base.source.git import git_revision
 from pyplay.history.queries import later_changes
 from pyplay.tasks.touched import touched_by
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.config.settings import load_settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.source.git import Repositories
 from pyplay.base.source.paths import directories_with_ledger
 from pyplay.base.source.project_roots import project_name
 from pyplay.base.state import state_directory
@@ -22,7 +23,6 @@ from pyplay.ledger.store.sql import connect
 from pyplay.report.shown import join_names
 from pyplay.state.recording.controller.releases import newest_release, rollback_command, runs_after
 from pyplay.state.recording.controller.revisions import runs_by_stack
-from pyplay.state.recording.git import Git
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -80,8 +80,8 @@ def _named(ledger: Ledger, settings: Settings, own: RunRequest, name: str) -> tu
     runs = [run for stack in stacks if own.stack in (None, stack) for run in stacks[stack]]
     found = [run for run in runs if run.has_name(name)]
     if not found:
-        root = root_of(settings, own)
-        commit = Git(root, root).commit_named(name) or name
+        repositories = Repositories(root_of(settings, own))
+        commit = repositories.object_named(repositories.top, f"{name}^{{commit}}") or name
         of_commit = [run for run in runs if run.commit.startswith(commit) and run.succeeded and not run.rolls_back_to]
         last = _last_applied(ledger, settings, own)
         found = ([run for run in of_commit if run in last] or sorted(of_commit, key=lambda run: run.name))[-1:]

@@ -1,4 +1,4 @@
-"""Where a run came from and went: its command line, git revision, CI job and playbooks."""
+"""Where a run came from and went: its command line, CI job and playbooks."""
 
 from __future__ import annotations
 
@@ -22,7 +22,6 @@ _WITHOUT_VALUE = frozenset(
     {"extra_vars", "module_args", "scp_extra_args", "sftp_extra_args", "ssh_common_args", "ssh_extra_args"}
 )
 _NOT_OPTIONS = frozenset({"playbooks", "pattern", "planning", "only_shown"})
-_REVISION = re.compile(r"[0-9a-f]{40,64}")
 _LOGIN = re.compile(r"(?<=://)[^/]*@|\b(\w*password|user)=[^&]*")
 _CI_SYSTEMS = (  # columns: the variable with the actor, and the job's URL
     ("GITHUB_ACTOR", "{GITHUB_SERVER_URL}/{GITHUB_REPOSITORY}/actions/runs/{GITHUB_RUN_ID}"),
@@ -80,33 +79,3 @@ def command_line(words: Sequence[str], options: Mapping[str, Any]) -> str:
             for member in cast("Sequence[Any]", value) if isinstance(value, list | tuple) else [value]:
                 line += option, "..." if name in _WITHOUT_VALUE else str(member)
     return shlex.join(line)
-
-
-def git_revision(directory: Path) -> str:
-    """Return the commit that is checked out in or above `directory`, or "". Source: gitrepository-layout(5).
-
-    Running git would cost more than the rest of the history, and would obey the repository's configuration.
-    """
-    try:
-        git = next((top / ".git" for top in (directory, *directory.parents) if (top / ".git").exists()), None)
-        if git is None:
-            return ""
-        if git.is_file():  # a worktree or submodule
-            git = git.parent / _text(git).removeprefix("gitdir:").strip()
-        head = _text(git / "HEAD")
-        if head.startswith("ref:"):
-            head = _resolve(git / _text(git / "commondir"), head.removeprefix("ref:").strip())
-    except OSError, ValueError:
-        return ""
-    return head if _REVISION.fullmatch(head) else ""
-
-
-def _resolve(git: Path, ref: str) -> str:
-    if loose := _text(git / ref):
-        return loose
-    packed = (line.partition(" ") for line in _text(git / "packed-refs").splitlines())
-    return next((revision for revision, _, name in packed if name == ref), "")
-
-
-def _text(path: Path) -> str:
-    return path.read_text().strip() if path.is_file() else ""

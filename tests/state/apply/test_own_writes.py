@@ -1,4 +1,4 @@
-"""An apply takes a project file from its plan, unless its own task has written that file."""
+"""An apply takes a project file from its plan, unless its own task has written that file, or it is no source."""
 
 import json
 import subprocess
@@ -24,13 +24,14 @@ KINDS = {
     "include_vars": ("vars/more.yml", "word: WORD", [{"include_vars": "more.yml"}, STORE]),
     "group_vars": ("group_vars/web/main.yml", "word: WORD", [STORE]),
     "host_vars": ("host_vars/web1.yml", "word: WORD", [STORE]),
-    "template": ("templates/a.j2", "WORD", [{"template": {"src": "a.j2", "dest": TOP + "stored"}}]),
+    "template": ("templates/a.conf", "WORD", [{"template": {"src": "a.conf", "dest": TOP + "stored"}}]),
     "copy": ("dist/app", "WORD", [SEND | {"ignore_errors": True}]),
     "lookup": ("note", "WORD", [STORE | {"vars": {"word": "{{ lookup('file', 'note', errors='ignore') }}"}}]),
     "include_tasks": ("more.yml", STORING, [{"include_tasks": "more.yml"}]),
     "role": ("roles/app/tasks/main.yml", STORING, [{"include_role": {"name": "app"}}]),
     "inventory": ("hosts", f"{HOSTS} word=WORD", [{"meta": "refresh_inventory"}, STORE]),
 }
+SOURCES_ONLY_IF_TRACKED = ("copy", "lookup", "inventory")
 
 
 def write(pyplay, tasks, files=(), *, later_plays=()):
@@ -64,6 +65,8 @@ def commit(pyplay):
 def test_an_edit_during_a_local_command_stops_the_host(pyplay, kind):
     path, text, tasks = KINDS[kind]
     write(pyplay, [SLOW, *tasks], {path: text.replace("WORD", "old")})
+    if kind in SOURCES_ONLY_IF_TRACKED:
+        commit(pyplay)
     done = apply_while_editing(pyplay, {path: text.replace("WORD", "new")})
     assert outcome(pyplay, done) == (6, None), done
     assert f"{path} changed during the apply" in done.out
@@ -75,6 +78,8 @@ def test_an_edit_at_another_time_has_no_effect(pyplay, kind):
     path, text, tasks = KINDS[kind]
     waiting = [{"command": "true"}, {"file": {"path": TOP + "began", "state": "touch"}}, {"wait_for": {"path": "go"}}]
     write(pyplay, [*waiting, *tasks], {path: text.replace("WORD", "old")})
+    if kind in SOURCES_ONLY_IF_TRACKED:
+        commit(pyplay)
     done = apply_while_editing(pyplay, {path: text.replace("WORD", "new"), "host_vars/web1/a.yml": "word: new"})
     assert outcome(pyplay, done) == (0, "old"), done
 
@@ -109,6 +114,7 @@ def test_a_host_stops_before_it_is_drained(pyplay, source):
     drain = {"command": "touch drained"}
     rolling = {"hosts": "all", "gather_facts": False, "serial": 1, "pre_tasks": [drain], "tasks": [send]}
     write(pyplay, [SLOW], {"dist/app": "old"}, later_plays=[rolling])
+    commit(pyplay)
     done = apply_while_editing(pyplay, {"dist/app": "new"})
     assert (done.code, (pyplay.root / "drained").exists()) == (6, False), done
     assert "dist/app changed during the apply" in done.out
@@ -132,6 +138,15 @@ def test_the_product_of_a_build(pyplay, files, expected):
     assert outcome(pyplay, done := pyplay(*APPLY)) == expected, done
 
 
+def test_a_build_outside_git_replaces_a_tree_with_a_yaml_file(pyplay):
+    build = "rm -r dist; mkdir -p dist/2; printf new | tee dist/2/app dist/api.yml"
+    send = {"copy": {"src": "dist/", "dest": TOP + "sent"}}
+    write(pyplay, [{"command": "sh build.sh"}, send], {"build.sh": build, "dist/1/app": "old", "dist/api.yml": "old"})
+    assert (done := pyplay(*APPLY)).code == 0, done
+    sent = {str(path.relative_to(pyplay.root)): path.read_text() for path in pyplay.root.glob("sent/**/ap*")}
+    assert sent == {"sent/2/app": "new", "sent/api.yml": "new"}
+
+
 @pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "tasks",
@@ -151,6 +166,7 @@ def test_the_product_of_a_build(pyplay, files, expected):
 )
 def test_the_ways_to_name_a_file(pyplay, tasks):
     write(pyplay, [*tasks, SEND], BUILD | {"dist/app": "old", "next/app": "new"})
+    commit(pyplay)
     assert outcome(pyplay, done := pyplay(*APPLY)) == (0, "new"), done
 
 
@@ -175,6 +191,23 @@ def test_a_later_play_touches_the_file_that_a_lookup_has_made(pyplay):
     play = {"hosts": "localhost", "gather_facts": False, "tasks": [touch]}
     write(pyplay, [{"set_fact": {"word": "{{ lookup('password', 'secret') }}"}}], later_plays=[play])
     assert (done := pyplay(*APPLY)).code == 0, done
+
+
+def test_a_strict_apply_sets_the_mode_of_what_a_lookup_has_made(pyplay):
+    modes = {"keys": "0750", "keys/db": "0640"}
+    tasks = [{"file": {"path": TOP + path, "mode": mode}} for path, mode in modes.items()]
+    write(pyplay, [STORE | {"vars": {"word": "{{ lookup('password', 'keys/db') }}"}}, *tasks])
+    assert (done := pyplay(*APPLY, "--strict")).code == 0, done
+    assert {path: f"{(pyplay.root / path).stat().st_mode & 0o777:04o}" for path in modes} == modes
+
+
+def test_the_time_is_gathered_in_a_block_that_may_not_run(pyplay):
+    gather = {"setup": {"gather_subset": ["!all", "!min", "date_time"]}}
+    store = STORE | {"vars": {"word": "{{ ansible_facts.date_time.iso8601_micro }}"}}
+    ask = {"command": "sh ask.sh", "register": "answer", "changed_when": False}
+    write(pyplay, [gather, ask, {"when": "answer.rc == 0", "block": [gather, store]}], {"ask.sh": ""})
+    assert (done := pyplay(*APPLY, "--strict")).code == 0, done
+    assert (pyplay.root / "stored").exists()
 
 
 @pytest.mark.parametrize(("script", "expected"), [("echo app1 > more", (0, "app1")), ("true", (6, None))])

@@ -41,6 +41,8 @@ An example is `("access", path, mode)`.
 """
 PASSWORD = "password"  # noqa: S105  # a label, not a password
 """The label of questions whose answers are never written to a plan file."""
+PARSED = "parsed"
+"""The label of the records of `note_parsed`."""
 MAX_READ = 256 << 20
 """The size in bytes of the largest download, or file in /proc, that is read into memory. A host may have chosen it."""
 MANY_DIRECTORIES = 200
@@ -191,6 +193,13 @@ def constant[T](question: Question, ask: Callable[[], T]) -> T:
     A plan records the result once, and the apply gets the recorded result.
     """
     return _view.answer(question, ask, varies=False)
+
+
+def note_parsed(path: str) -> None:
+    """Record in a plan that the file `path` is a playbook, a template or a file of variables."""
+    if not _view.is_live:
+        absolute = str.__str__(abspath(path))
+        constant((PARSED, absolute), lambda: absolute)
 
 
 def on_controller[T](function: Callable[..., T], *args: Any) -> T:

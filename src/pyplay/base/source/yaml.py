@@ -18,7 +18,7 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.memory import note_input
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.source import decoding, limits, pasted, scalars
+from pyplay.base.source import decoding, inputs, limits, pasted, scalars
 from pyplay.base.source.as_typed import restore_text
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceList, SourceMap, TemplateKey, Trusted, VaultPath
@@ -74,6 +74,7 @@ def load_file(
     content, if the caller has read it. Raises PlaybookError if the file cannot be read, decrypted or parsed.
     """
     name = str(path)
+    inputs.note_parsed(name)
     text, secret = read_text(path if isinstance(path, str) else name, vault=vault, data=data)
     return load_text(
         text,

@@ -177,6 +177,7 @@ def decode_template(data: bytes, path: str) -> str:
     Its bytes reach the output unchanged, so nothing is normalised here.
     Raises TemplateError for UTF-16. ansible-core finds no `{{` in such a file, and installs it without rendering it.
     """
+    inputs.note_parsed(path)
     encoding = encoding_of(data)
     if not encoding.startswith("utf-8"):
         message = f"the template {path} is not UTF-8 text, but {encoding[:6].upper()}"

@@ -197,8 +197,9 @@ class _WatchedRun:
     def _describe(self) -> RunHead:
         from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
 
+        from pyplay.base.source.git import git_revision  # noqa: PLC0415
         from pyplay.base.user import who_am_i  # noqa: PLC0415
-        from pyplay.history.origin import ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
+        from pyplay.history.origin import ci_job, command_line, destination_of  # noqa: PLC0415
         from pyplay.history.recorder import RunHead  # noqa: PLC0415
         from pyplay.run.stack_names import playbook_name  # noqa: PLC0415
 

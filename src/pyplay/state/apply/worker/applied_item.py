@@ -43,7 +43,7 @@ from pyplay.state.plan.model.read_only_tasks import is_declared
 from pyplay.state.plan.model.removals import Status
 from pyplay.state.plan.model.steps import Ending, Expectation, HostStatus, Step, Verdict
 from pyplay.state.plan.model.values import differences, to_stored
-from pyplay.state.plan.snapshot.observations import is_clock_read_again
+from pyplay.state.plan.snapshot.observations import is_clock_read_again, is_made_by_lookup
 from pyplay.state.recording.worker.holding import HELD
 from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
@@ -441,6 +441,8 @@ class AppliedItem:
         is_strict = self._apply_options.strict
         may_be_changed = not is_strict and self._approvals.may_be_caused_by_playbook(self._item.host, step)
         self._calls.may_be_changed_by_playbook = may_be_changed
+        # The plan cannot know the state of a file that a lookup has yet to create, so not even `--strict` compares it.
+        is_strict = is_strict and not any(is_made_by_lookup(each.id.identity) for each in step.resources)
         self._calls.settled = is_strict or (step.settled and not may_be_changed)
         if step.lifecycle and any(is_removed_by_force(step, resource) for resource in step.resources):
             self._calls.settled = False  # `force_destroy` removes a path whatever it holds by now

@@ -39,6 +39,8 @@ OBSERVED_LOOKUP = "observed-lookup"
 """The kind of record that holds the fields of an `ObservedLookup`."""
 LOOKUP_WRITES = "lookup-writes"
 """The kind of record that says that a lookup of the apply will write a file."""
+EXPECTS_WRITES = ("expects-writes",)
+"""The question of the record that says that an earlier task may write a file which the plan has read."""
 _READ_AGAIN = "read-again"
 _CLOCK_MARK = (_READ_AGAIN, "clock")
 _ASSUMED_STATE = "source"
@@ -161,6 +163,17 @@ def current_result(call: Call, compute: Callable[[], Any], baselines: Mapping[st
     if digest == baseline or digest == key_of(("", planned)):  # no task of the apply has changed it
         return planned, False
     return now, True
+
+
+def note_made_by_lookup(paths: Iterable[str]) -> None:
+    """Record that a lookup of the apply, such as `password`, will create `paths` on the controller."""
+    for path in paths:
+        inputs.constant((LOOKUP_WRITES, path), lambda: True)
+
+
+def is_made_by_lookup(path: str) -> bool:
+    """Whether the plan has found `path` missing, and expects a lookup to create it."""
+    return inputs.constant((LOOKUP_WRITES, path), bool)
 
 
 def assume_unchanged(paths: Iterable[str]) -> None:

@@ -1,11 +1,12 @@
 """Tell whether a task of the apply has written a file on the controller, or somebody else has.
 
 Each task that may write on the controller notes in a log when it runs, and which paths it names. All processes of the
-apply share that log. A project file is a task's work if it changed while the task ran, and the task names the file, or
-the file is new or ignored by git. A slow build alone proves nothing, since its user may be editing the project.
+apply share that log. A file that changes after such a task began is the apply's work, unless it is a *source*: one that
+the project's repository tracks, or a playbook, template or variables file in the project that git does not ignore. The
+user may be editing a source, so it is a task's work only if it changed while the task ran, and is named by it or new.
 """
 
-# ruff: noqa: PTH110, PTH116, PTH118, PTH120, PTH207  # paths stay as users wrote them
+# ruff: noqa: PTH116, PTH118, PTH120, PTH207  # paths stay as users wrote them
 
 from __future__ import annotations
 
@@ -18,12 +19,17 @@ import shlex
 import time
 from contextlib import contextmanager, suppress
 from enum import Enum, auto
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source import inputs
-from pyplay.base.source.git import git_output
+from pyplay.base.source.git import Repositories, top_of
 from pyplay.base.source.project_roots import project_root
+from pyplay.state.plan.model.codec import decode
+from pyplay.state.plan.model.snapshot import CONTENT, records_of
+from pyplay.state.plan.snapshot.observations import EXPECTS_WRITES
+from pyplay.state.plan.snapshot.replay_keys import key_of
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator, Sequence
@@ -36,7 +42,7 @@ _MAX_WORDS = 2_000
 # A word of a shell command, without a leading `$PWD/`. The first group is not empty if the word follows `cd`.
 _WORD = re.compile(r"""(\bcd\s+['"]?)?(?:\$\{?PWD\}?"?/)?([^\s'"`;|&<>()=,]+)""")
 _BACKGROUND = re.compile(r"(?<![&<>|])&(?=\s|$)")  # the `&` of `server &`, but not of `&&` or `2>&1`
-_SOURCE = re.compile(r"\.(ya?ml|j2)$|/(group|host)_vars/")  # the path of a playbook, a template or a file of variables
+_SOURCE_NAME = re.compile(r"\.(ya?ml|j2)$|/(group|host)_vars/")  # of a playbook, a template or a file of variables
 _GALAXY_MARK = "meta/.galaxy_install_info"  # the file that ansible-galaxy writes into each role that it installs
 
 
@@ -125,15 +131,16 @@ class OwnWrites:
         self.log = log
         self._position = 0  # in the log
         self._tasks: dict[str, _Task] = {}
-        self._directories = [os.path.realpath(each) for each in (*snapshot.projects, snapshot.directory)]
+        self._records = snapshot.records
+        directories = [os.path.realpath(each) for each in (*snapshot.projects, snapshot.directory)]
         # The project's directories themselves, and all their parents.
-        self._above_project = {parent for each in self._directories for parent in _with_parents(each)}
-        roots = [str(project_root(Path(each))) for each in self._directories]
-        repositories = [each for each in self._above_project if os.path.exists(os.path.join(each, ".git"))]
-        self._has_git = bool(repositories)
-        directories = (*roots, *repositories, *map(os.path.realpath, snapshot.roles))
-        self._project_prefixes = tuple(os.path.join(directory, "") for directory in directories)
-        self._ignored: dict[str, bool] = {}
+        self._above_project = {parent for each in directories for parent in _with_parents(each)}
+        # The plan has warned if git fails. Sources are then known only by their use, and none counts as ignored.
+        self._git = Repositories(directories[0], on_failure=lambda _: None)
+        roots = [str(project_root(Path(each))) for each in directories]
+        locations = (*roots, *filter(None, map(top_of, directories)), *map(os.path.realpath, snapshot.roles))
+        self._project_prefixes = tuple(os.path.join(location, "") for location in locations)
+        self._tracked: dict[str, set[str]] = {}  # by repository: the files, and the directories that hold them
 
     def author_of(self, path: str, changed_ns: int | None, *, is_new: bool) -> Author:
         """Return who has changed `path` at `changed_ns`. The time is None if it is unknown, as for a deletion."""
@@ -148,15 +155,15 @@ class OwnWrites:
         real = os.path.realpath(path)
         if running and (is_new or self._is_named(path, real, running)):
             return Author.APPLY
-        is_project_file = real.startswith(self._project_prefixes) or _SOURCE.search(real)
-        if not is_project_file:  # such as a certificate that a command renews
-            return Author.APPLY
+        if not self._is_source(path, real):
+            # If nothing can have built the file, the plan has promised its content, and other content would stop hosts.
+            may_be_built = key_of(EXPECTS_WRITES) in self._records or any(task.is_command for task in earlier)
+            return Author.APPLY if may_be_built or f"{CONTENT} {path}" not in self._records else Author.SOMEBODY_ELSE
         if any(task.is_command for task in running):
-            return Author.APPLY if self._is_installed(real, running) or self._is_ignored(real) else Author.UNKNOWN
+            return Author.APPLY if self._is_installed(real, running) else Author.UNKNOWN
         # No running task explains the change. But if a finished task may have written the file before somebody else
         # did, the plan's copy may be outdated, too.
-        is_build_product = any(task.is_command for task in earlier) and self._is_ignored(real)
-        return Author.UNKNOWN if is_build_product or self._is_named(path, real, earlier) else Author.SOMEBODY_ELSE
+        return Author.UNKNOWN if self._is_named(path, real, earlier) else Author.SOMEBODY_ELSE
 
     def _read_log(self) -> list[_Task]:
         position = self._position
@@ -186,19 +193,29 @@ class OwnWrites:
                 return os.stat(os.path.join(directory, _GALAXY_MARK)).st_ctime_ns >= began_ns
         return "/ansible_collections/" in path
 
-    def _is_ignored(self, path: str) -> bool:
-        """Whether git ignores `path`, which suggests that it is a build product and not a source."""
-        if path in self._above_project:
+    def _is_source(self, path: str, real: str) -> bool:
+        """Whether `path` is a source, or a directory that holds one."""
+        if self.is_tracked(real):
+            return True
+        # The name decides only if the plan has not read the file: a YAML file that is merely copied is no source.
+        is_parsed = real in self._parsed or (f"{CONTENT} {path}" not in self._records and _SOURCE_NAME.search(real))
+        if not (is_parsed and real.startswith(self._project_prefixes)):
             return False
-        if path not in self._ignored:  # the parent comes first, so one git call covers a whole build directory
-            self._ignored[path] = self._is_ignored(os.path.dirname(path)) or self._git_succeeds(
-                "check-ignore", "--", path
-            )
-        return self._ignored[path]
+        tops = (top for top in {top_of(os.path.dirname(real)), self._git.top} if Path(real).is_relative_to(top))
+        return not any(self._git.ignored_files(top, [real]) for top in tops)
+
+    @cached_property
+    def _parsed(self) -> set[str]:
+        """The playbooks, templates and variables files that the plan has read, and the directories that hold them."""
+        paths = (os.path.realpath(decode(record)) for _, record in records_of(self._records, inputs.PARSED))
+        return {each for path in paths for each in _with_parents(path)}
 
     def is_tracked(self, path: str) -> bool:
-        """Whether the project's repository has the file `path`."""
-        return not self._is_ignored(path) and self._git_succeeds("ls-files", "--error-unmatch", "--", path)
-
-    def _git_succeeds(self, *words: str) -> bool:
-        return self._has_git and git_output(self._directories[0], *words) is not None
+        """Whether the project's repository or one of its submodules has the file `path`, or a file below it."""
+        path = os.path.realpath(path)
+        top = top_of(os.path.dirname(path))
+        if top not in self._tracked:
+            files = self._git.tracked_files(top) if self._git.is_own(top) else []
+            directories = set(map(os.path.dirname, files))
+            self._tracked[top] = set(files).union(*map(_with_parents, directories))
+        return path in self._tracked[top]

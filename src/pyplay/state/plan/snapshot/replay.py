@@ -27,7 +27,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
-from pyplay.base.source.git import git_output
+from pyplay.base.source.git import Repositories
 from pyplay.state.plan.model.snapshot import (
     COMMIT,
     CONTENT,
@@ -52,7 +52,7 @@ from pyplay.state.plan.snapshot.view import SnapshotView
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-_HOW_TO_CONTINUE = "after an edit, apply again; if a command writes the file, name it there, or make git ignore it"
+_HOW_TO_CONTINUE = "after an edit, apply again; if a command writes the file, name it there, or untrack and ignore it"
 _NOT_IN_PLAN = "is not stored in the plan, and changed after planning"
 _NOT_IN_REVISION = "is not stored in the revision, and may have changed since"
 HOW_TO_SUPPLY = (
@@ -173,7 +173,7 @@ class Replay(SnapshotView):
                 if os.path.isfile(copy) and os.stat(copy).st_size <= MAX_FILE:
                     yield Path(copy).read_bytes()
         for top, commit in self._commits:
-            content = git_output(top, "cat-file", "--filters", f"{commit}:{os.path.relpath(path, top)}")
+            content = Repositories(top).content_at(commit, path)
             if content is not None:
                 yield content
 

@@ -11,13 +11,14 @@ For example, a `copy` sends `files/app.conf` to its host. An earlier task may wr
 from __future__ import annotations
 
 import posixpath
+from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source import inputs
 from pyplay.language.templating.unknowns.present import Flaw
 from pyplay.state.plan.model.forecast import OPAQUE, UNSEEN, Effect, Forecast, first_cause
 from pyplay.state.plan.model.steps import CONTROLLER
-from pyplay.state.plan.snapshot.observations import assume_unchanged
+from pyplay.state.plan.snapshot.observations import EXPECTS_WRITES, assume_unchanged, note_made_by_lookup
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -63,7 +64,8 @@ class ControllerFiles:
         return self._listed.paths
 
     def add_write(self, writer: str, paths: Collection[str]) -> None:
-        """Tell later tasks that `writer`, such as the lookup `password`, creates or changes `paths`."""
+        """Tell later tasks that `writer`, such as the lookup `password`, creates the missing `paths`."""
+        note_made_by_lookup(inputs.on_controller(_with_missing_parents, tuple(paths)))
         for name in (CONTROLLER, LISTED_WRITES):
             self._forecasts.add(name, Effect(task=writer, paths=tuple(paths)))
 
@@ -84,7 +86,9 @@ class ControllerFiles:
         if not paths:
             return None
         possible = self._task_writing_anywhere() or _task_writing(self._possible, paths)
-        return _writer(self.listed_writer_of(paths), possible)
+        if writer := _writer(self.listed_writer_of(paths), possible):
+            inputs.constant(EXPECTS_WRITES, lambda: True)
+        return writer
 
     def _task_writing_anywhere(self) -> str:
         """Return a task whose writes are not known: a command (OPAQUE), or one that the plan did not run (UNSEEN)."""
@@ -126,6 +130,11 @@ def _task_writing(forecast: Forecast, paths: Collection[str]) -> str:
         return ""
     # These are not recorded: a plugin's argument may be a secret instead of a path.
     return first_cause(map(forecast.writes, inputs.on_controller(_known_names, tuple(sorted(paths)))))
+
+
+def _with_missing_parents(paths: tuple[str, ...]) -> list[str]:
+    parents = (str(parent) for path in paths for parent in Path(path).parents if not parent.exists())
+    return [name.rstrip("/") for name in _known_names((*paths, *parents))]
 
 
 def _known_names(paths: tuple[str, ...]) -> list[str]:

@@ -11,7 +11,7 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.base.source.git import git_output
+from pyplay.base.source.git import ignored_files, top_of
 from pyplay.base.state import state_directory
 from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, ensure_key_file, find_key
 from pyplay.history.rekeying import HistoryRekeying
@@ -90,7 +90,7 @@ def _next_steps(project: Project, ledger: Ledger, key_file: Path) -> Iterator[st
     if project.settings.ledger_vault_id:
         yield "Remove the setting `ledger_vault_id`, because the ledger's key no longer comes from a vault password."
     path = key_file.absolute()
-    if git_output(str(path.parent), "check-ignore", "--", str(path), codes=(1,)) is not None:
+    if top_of(path.parent) and not ignored_files([str(path)], "."):
         yield f"Move {key_file} out of the git repository, so that nobody commits it."
     variable = f"{KEY_FILE_VARIABLE}={shlex.quote(str(path))}"
     yield f"Back up the new key, and use it everywhere: put it in {KEY_VARIABLE}, or unset that and set {variable}."

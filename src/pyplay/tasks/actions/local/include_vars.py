@@ -249,6 +249,7 @@ def _is_ignored(name: str, patterns: list[str]) -> bool:
 def _load(call: ActionCall, path: str, files_read: _FilesRead) -> Mapping[str, Any]:
     policy: Any = call.settings.duplicate_dict_key
     is_users_choice = may_be_evaluated(call.args.get("file") or call.args.get("_raw_params"))
+    inputs.note_parsed(path)
     content, encrypted = read_text(inputs.named_by_user(path) if is_users_choice else path, vault=call.vault)
     files_read.encrypted = files_read.encrypted or encrypted
     content = check_characters(content, Origin(path, 1), call.templar.notices.append)
