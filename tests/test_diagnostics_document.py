@@ -37,7 +37,7 @@ PAGES = (  # the first pattern that is found in `CODE FILE` names the page that 
     (r"^key |^plan-file ", "[Plan files](plan-format.md)"),
     (r"^bad-resource ", "[Resources](resources.md#third-party-modules)"),
     (r"ledger|recording|^unrecorded|two-stacks|commands/unrecorded", "[Ledger](../guides/ledger.md)"),
-    (r"removal|revert|commands/(undo|destroy)", "[Removing](../guides/removing.md)"),
+    (r"^git-failed |removal|revert|commands/(undo|destroy)", "[Removing](../guides/removing.md)"),
     (r"(?<![\w/])state/|^plan-|^no-approval ", "[Plans](../guides/plan.md)"),
     (r"graph|target", "[Graph](../guides/graph.md)"),
     (r"mirror", "[Mirrors](../guides/mirror.md)"),
