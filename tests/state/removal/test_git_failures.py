@@ -45,6 +45,7 @@ def git_in(directory, on_failure=None):
         ("echo '[' >> .git/config", "bad config"),
         ("rm -rf .git/objects/??", "bad object"),
         ("echo damaged > .git/refs/heads/main", "HEAD"),
+        ("rm .git/HEAD", "not a git repository"),
         ("rm -rf .git; echo 'gitdir: /nonexistent' > .git", "not a git repository"),
     ],
 )
@@ -62,7 +63,9 @@ def test_without_git_the_commit_is_still_recorded(top, monkeypatch):
     assert "cannot be started" in str(failures[0])
 
 
-@pytest.mark.parametrize("script", ["rm -rf .git", "rm -rf .git; git init", "git checkout --orphan other"])
+@pytest.mark.parametrize(
+    "script", ["rm -rf .git", "rm -rf .git/*", "rm -rf .git; git init", "git checkout --orphan other"]
+)
 def test_a_project_without_a_commit_is_no_failure(top, script):
     earlier = git_in(top).checkout()
     shell(top, script)

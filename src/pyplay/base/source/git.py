@@ -29,7 +29,14 @@ _REFTABLE_HEAD = "ref: refs/heads/.invalid"
 def top_of(directory: str | Path) -> str:
     """Return the top of the repository that holds `directory`, which need not exist, or ""."""
     real = Path(os.path.realpath(directory))
-    return next((str(top) for top in (real, *real.parents) if os.path.lexists(top / ".git")), "")
+    return next((str(top) for top in (real, *real.parents) if _is_repository(top / ".git")), "")
+
+
+def _is_repository(git: Path) -> bool:
+    try:
+        return any(path.name in ("HEAD", "objects") for path in git.iterdir())  # a mere marker has no history
+    except OSError:  # it is missing, unreadable, or the file of a worktree or submodule
+        return os.path.lexists(git)
 
 
 class Repositories:
