@@ -197,8 +197,9 @@ class OwnWrites:
         """Whether `path` is a source, or a directory that holds one."""
         if self.is_tracked(real):
             return True
-        # The name decides only if the plan has not read the file: a YAML file that is merely copied is no source.
-        is_parsed = real in self._parsed or (f"{CONTENT} {path}" not in self._records and _SOURCE_NAME.search(real))
+        # A YAML file that is merely copied is no source. So the name decides only if the plan does not tell the use.
+        is_use_known = self._parsed and f"{CONTENT} {path}" in self._records
+        is_parsed = real in self._parsed or (not is_use_known and _SOURCE_NAME.search(real))
         if not (is_parsed and real.startswith(self._project_prefixes)):
             return False
         tops = (top for top in {top_of(os.path.dirname(real)), self._git.top} if Path(real).is_relative_to(top))
