@@ -135,6 +135,7 @@ def test_an_item_that_contradicts_the_plan_stops_those_that_have_not_begun(pypla
 
 
 def test_the_first_item_reports_the_interpreter_and_waiting_for_a_turn_is_no_timeout(pyplay, run):
+    del pyplay.environ["ANSIBLE_PYTHON_INTERPRETER"]
     first_last = "test {{ item }} = 2 || { " + shell_wait("two") + "; sleep 0.2; }; touch two"
     check = {"assert": {"that": ["'ansible_facts' in out.results[0]", "'ansible_facts' not in out.results[1]"]}}
     in_turn = at_once(6, [*range(6)], shell={"cmd": "sleep 1", "creates": "never"}, timeout=5)
