@@ -125,6 +125,7 @@ def test_a_listed_action_shows_its_user_and_its_environment_without_secrets(pypl
             - {command: "true", become: true, become_user: root}
             - {command: "true", environment: {TZ: UTC, LICENCE: "{{ licence }}", MYSQL_PWD: canary-2}}
     """
+    del pyplay.environ["ANSIBLE_PYTHON_INTERPRETER"]  # another user may not be able to start ours
     pyplay.write({"site.yml": tasks})
     (group,) = json.loads(pyplay("plan", *WORDS, "--json").out)["groups"]
     assert [step.get("arguments") for step in group["steps"]] == [
