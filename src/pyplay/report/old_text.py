@@ -24,7 +24,7 @@ from pyplay.ledger.resources.model import text_digest
 from pyplay.remote.module_utils.no_log import MASK, texts_in
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.language.templating.secrets import SecretTexts
 
@@ -35,9 +35,18 @@ _WORD = re.compile(r"(\w+)")
 
 
 class Writer:
-    """The task behind a diff. Without an `action`, as for a removal, both sides of the diff are old text."""
+    """The task behind a diff. Without an `action`, as for a removal, both sides of the diff are old text.
 
-    def __init__(self, action: str = "", arguments: Mapping[str, Any] | None = None) -> None:
+    `outline` returns the part of any line that holds no secret, such as a job's schedule and program, or "".
+    """
+
+    def __init__(
+        self,
+        action: str = "",
+        arguments: Mapping[str, Any] | None = None,
+        outline: Callable[[str], str] = lambda _line: "",
+    ) -> None:
+        self.outline = outline
         self._arguments = arguments or {}
         self.is_task = bool(action)
         action = action.removeprefix(HANDED_OVER_PREFIX)
@@ -163,7 +172,7 @@ class OldText:
                 shown[line] = self._if_safe(line) or (line and f"(line {number} is hidden)")
         taken = set(shown.values())
         for line in old - new:
-            text = self._if_safe(line) or _shared_start(self._masked(line), models)
+            text = self._if_safe(line) or self._in_part(line, models, HIDDEN)
             text = text.replace(MASK, HIDDEN) if text in taken else text
             shown[line] = f"{text} (old)" if text in taken else text
         hidden = {line for line, text in shown.items() if text != self._masked(line)}
@@ -188,7 +197,12 @@ class OldText:
             old_words = set(_WORD.findall("\n".join(removed))).difference(_WORD.findall(self._writer.text))
             return shown | {line: _without(old_words, self._masked(line)) for line in added - shown.keys()}
         models = sorted(self._secrets.mask(self._writer.text).split("\n"))
-        return shown | {line: _shared_start(self._masked(line), models, ALSO_HIDDEN) for line in added - shown.keys()}
+        return shown | {line: self._in_part(line, models, ALSO_HIDDEN) for line in added - shown.keys()}
+
+    def _in_part(self, line: str, models: Sequence[str], placeholder: str) -> str:
+        """Return what may be shown of a line in which the places of secrets are not known."""
+        masked = self._masked(line)
+        return self._writer.outline(masked) or _shared_start(masked, models, placeholder)
 
 
 def _shared_start(line: str, models: Sequence[str], placeholder: str = HIDDEN) -> str:

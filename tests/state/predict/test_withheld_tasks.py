@@ -134,5 +134,6 @@ def test_a_withheld_read_is_an_action_whose_result_the_apply_provides(pyplay):
     write(pyplay, [{"command": "echo 1.4", **READ, "when": REAL}, use])
     planned = pyplay("plan", "site.yml", "-o", "site.plan")
     assert "! command echo 1.4" in planned.out
+    assert "depends on ansible_check_mode, so the plan cannot run it for its result" in planned.out
     assert pyplay("apply", "site.plan", "--strict").code == 0
     assert (pyplay.root / "host/copy").read_text() == "1.4"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import EXISTS
@@ -14,7 +15,7 @@ from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.state.inspection.watch_settings import unmatchable_patterns, unwatchable_paths, watched_roots
 from pyplay.state.plan.model.removals import IS_PUBLIC
-from pyplay.state.plan.render.access_lines import public_lines
+from pyplay.state.plan.render.access_lines import job_outline, public_lines
 from pyplay.state.plan.render.host_names import host_groups
 from pyplay.state.plan.render.private_files import counted, has_public_changes
 
@@ -243,6 +244,7 @@ def _shown_diff(project: Project, resource: ResourceId, diff: Mapping[str, Any])
     public = public_lines([resource], project.clear_text)
     if is_private and not has_public_changes(text := diff_text(diff, safe=str), public):
         return counted(text, public)
-    shown = mask_value([project.secret_files.shown(diff, old_text.Writer())], project.secrets.mask)
+    writer = old_text.Writer(outline=partial(job_outline, resource))
+    shown = mask_value([project.secret_files.shown(diff, writer)], project.secrets.mask)
     text = diff_text(shown, safe=str, context=max(0, project.settings.diff_context))
     return counted(text, public) if is_private else text

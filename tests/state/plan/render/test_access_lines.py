@@ -200,6 +200,22 @@ def test_an_old_job_is_shown_although_its_file_gets_a_secret(pyplay):
 
 
 @pytest.mark.long
+def test_drift_and_an_undo_show_an_edited_job_although_its_file_has_a_secret(pyplay):
+    path = pyplay.root / CRON[1:]
+    path.parent.mkdir(parents=True)
+    write(pyplay, task_for("copy", path, f"{JOB} -p{{{{ db_password }}}}"))
+    apply = "apply", "site.yml", "--auto-approve", "-e", "db_password=canary2"
+    output(pyplay, *apply)
+    path.write_text(path.read_text() + "1 1 * * * root /bin/other canary1\n")
+    drift = output(pyplay, "drift", code=2)
+    output(pyplay, *apply)
+    undo = output(pyplay, "undo", "last", "--auto-approve")
+    for text in drift, undo:
+        assert "+1 1 * * * root /bin/other ********\n" in text
+        assert "canary" not in text
+
+
+@pytest.mark.long
 def test_the_removal_of_a_rule_that_existed_before_shows_it(pyplay):
     file = "{{ playbook_dir }}/sudoers.d/"
     write(

@@ -64,6 +64,26 @@ def test_a_setting_is_none(name, value):
     assert not secrets_of(name, value)
 
 
+def test_a_supplied_password_is_one_although_the_project_has_the_word():
+    secrets = SecretTexts()
+    NamedSecrets(secrets, {"postgres"}).add("DB_PASSWORD", "postgres", is_supplied=True)
+    assert list(secrets) == ["postgres"]
+
+
+@pytest.mark.parametrize(
+    ("template", "value", "is_secret"),
+    [
+        ("{{ app }}-tls", "billing-tls", False),
+        ("{{ app }}-{{ salt }}", f"billing-{CANARY}", True),
+        ("{{ lookup('pipe', 'pass show db') }}", "billing-tls", True),
+    ],
+)
+def test_a_value_that_is_joined_from_clear_text_is_none(template, value, is_secret):
+    secrets = SecretTexts()
+    NamedSecrets(secrets, {"billing", "tls"}).add("tls_secret", value, template)
+    assert bool(secrets) == is_secret
+
+
 def test_a_short_word_is_masked_only_as_a_word():
     assert secrets_of("password", "test").mask("pw=test state=latest") == "pw=******** state=latest"
 

@@ -1,7 +1,8 @@
 """Recognize a secret by the name of its variable, key or environment variable, such as `db_password`.
 
-Plans are posted for review, so in a plan and its apply such a value is a secret unless the project has it in clear
-text. It therefore does not matter where the value came from: `-e`, a prompt, a program or a file that git ignores.
+Plans are posted for review, so in a plan and its apply such a value is a secret. Unless the environment or `-e` has
+supplied it under that name, it stays visible if the project has it in clear text. It therefore does not matter where
+else the value came from: a prompt, a program or a file that git ignores.
 """
 
 from __future__ import annotations
@@ -30,6 +31,8 @@ _MAX_DEPTH = 20
 _MAX_REMEMBERED = 20_000
 _MAX_NUMBER = 1 << 128
 _MAX_SHORT_WORD = 5  # characters; such a secret is masked only as a whole word
+_TAG = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
+_WORD = re.compile(r"[^\W_]+")
 _CAMEL_CASE = re.compile(r"(?<=[a-z])(?=[A-Z])")
 _SECRET_NAME = re.compile(
     rf"(?:{SECRET_WORD}|(?:db|ssh)pass|_pwd?|credential|(?:encryption|signing|licen[cs]e|master|auth)[-_]?key)"
@@ -102,14 +105,26 @@ class NamedSecrets:
         self._searched: dict[tuple[int, Hint], object] = {}  # containers
         self._templates: dict[int, tuple[str, Hint]] = {}  # those in containers, which are rendered later
 
-    def add(self, name: str, value: object, *, is_supplied: bool = False) -> None:
-        """Add the secrets in the `value` of `name`, at any depth. `is_supplied` says that no host has chosen it."""
-        self._add(value, hint_of(name), _MAX_DEPTH, is_supplied=is_supplied)
+    def add(self, name: str, value: object, raw: object = None, *, is_supplied: bool = False) -> None:
+        """Add the secrets in the `value` of `name`, at any depth. `raw` is the value before it was rendered.
+
+        `is_supplied` says that the value is from the environment or `-e`.
+        """
+        hint = hint_of(name)
+        if not (hint and self._is_joined_from_clear_text(raw, value)):
+            self._add(value, hint, _MAX_DEPTH, is_supplied=is_supplied)
 
     def add_result(self, template: str, value: object) -> None:
         """Add the secrets in `value`, the result of `template`, if `add` has found that template in a container."""
-        if known := self._templates.get(id(template)):
+        known = self._templates.get(id(template))
+        if known and not (known[1] and self._is_joined_from_clear_text(template, value)):
             self._add(value, known[1], _MAX_DEPTH, is_supplied=False)
+
+    def _is_joined_from_clear_text(self, raw: object, value: object) -> bool:
+        """Whether a template such as `{{ app }}-tls` has made `value` from words that the project has."""
+        if not (isinstance(raw, str) and isinstance(value, str) and has_template(raw) and _TAG.sub("", raw).strip()):
+            return False
+        return all(word in self._clear_text for word in _WORD.findall(value))
 
     def _add(self, value: Any, hint: Hint, depth: int, *, is_supplied: bool) -> None:
         if type(value) is Trusted and has_template(value):
@@ -131,7 +146,9 @@ class NamedSecrets:
             self._searched[id(container), hint] = container
 
     def _add_text(self, text: str, hint: Hint, *, is_supplied: bool) -> None:
-        if text in self._secrets or not is_secret(text, hint, self._clear_text):
+        # A weak password may be a word that the project has anyway. A reviewer still does not know which.
+        clear_text = () if is_supplied and hint is Hint.SECRET else self._clear_text
+        if text in self._secrets or not is_secret(text, hint, clear_text):
             return
         if is_plain_word(text):  # it may be a word of pyplay's own messages, in which derived secrets are not masked
             self._secrets.add(DerivedWord(text) if len(text) <= _MAX_SHORT_WORD else Derived(text))

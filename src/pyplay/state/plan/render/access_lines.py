@@ -99,6 +99,12 @@ def public_lines(resources: Collection[ResourceId], clear_text: Container[str]) 
     return PublicLines(shared_syntax or _PUBLIC_KEY, clear_text, has_user_field)
 
 
+def job_outline(resource: ResourceId, line: str) -> str:
+    """Return the schedule, user and programs of `line` if it is a cron job of `resource`, or else ""."""
+    public = public_lines([resource], ())  # `no_log` may hide an argument that the project has in clear text
+    return public.shown(line) if public.syntax is CRON_JOB else ""
+
+
 def _has_user_field(resource: ResourceId) -> bool:
     if resource.kind == "cron":  # the module writes a user into any `cron_file`
         return resource.identity.startswith("/")

@@ -90,6 +90,8 @@ class ItemExpectation:
         if shown is None and self._task.args.get("state") == "absent":  # the plan shows no arguments that say so
             step = replace(step, reason=f"{step.reason}; the task removes every item in its loop at apply time")
         # 3. Add what the plan's text says about the step.
+        if self._probe.withholding.is_withheld and step.verdict is Verdict.ACTION and self._task.register:
+            step = replace(step, reason=step.reason or "ansible_check_mode, so the plan cannot run it for its result")
         may_run_and_write = step.is_uncertain and (step.may_write or not step.harmless)
         outlook = replace(
             step.outlook,

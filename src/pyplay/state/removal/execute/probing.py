@@ -18,6 +18,7 @@ from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.resources.kept import FOUND, FOUND_FIELDS, is_original_lost
 from pyplay.report.old_text import Writer
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
+from pyplay.state.plan.render.access_lines import job_outline
 from pyplay.state.removal.common.dispositions import waiting_for
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import RemovalOrder
@@ -194,7 +195,8 @@ def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
         arguments = remover.ledger.arguments(removal.claim.arguments)
     else:
         files.add([file])
-    return removal.with_probe(diff=files.shown(removal.probe.diff, Writer(arguments=arguments), [file]))
+    writer = Writer(arguments=arguments, outline=partial(job_outline, removal.key.id))
+    return removal.with_probe(diff=files.shown(removal.probe.diff, writer, [file]))
 
 
 def _staying_dependents(
