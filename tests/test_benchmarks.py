@@ -63,6 +63,7 @@ def test_every_built_in_name_has_a_heavy_input_or_a_reason(kind, pyplay):
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.skipif(not os.environ.get("PYPLAY_LAB"), reason="needs the lab")
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_benchmark_runs(command, tmp_path):

@@ -179,6 +179,7 @@ def tables() -> str:
     return text
 
 
+@pytest.mark.full
 def test_the_index_is_current_and_complete() -> None:
     computing = {report.maker for report in reports() if not CODE.fullmatch(report.code)}
     assert computing - {*IN_PAIRS, *COMPUTED, *FORWARDING} == set(), "list the codes of this file in COMPUTED"

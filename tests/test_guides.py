@@ -24,6 +24,7 @@ git init -q -b main && git add . && git -c user.name=A -c user.email=a@example.c
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("blocks", "status1")
 @pytest.mark.parametrize("guide", GUIDES, ids=lambda path: path.stem)
 def test_the_examples_do_what_the_guide_shows(guide, tmp_path):
     page, project = guide.read_text(), tmp_path / "project"

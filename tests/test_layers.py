@@ -74,6 +74,7 @@ MODULES = {module_name(path) for path in FILES}
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_imports_point_down() -> None:
     for name, target in ((module_name(path), target) for path in FILES for target in imports_of(path)):
         package, other = name.split(".")[0], target.split(".")[0]
@@ -188,6 +189,7 @@ def test_the_workers_of_state_import_no_code_of_the_controller():
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_the_ledger_touches_the_stored_form_of_a_document():
     for path in FILES:
         name = module_name(path)

@@ -157,6 +157,7 @@ def test_an_unreachable_host_is_in_the_comment_and_the_others_are_applied(tmp_pa
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_cancelled_apply_stops_and_can_be_planned_again(tmp_path):
     def cancel(shell):
         assert wait_until((tmp_path / "started").exists)

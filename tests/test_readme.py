@@ -19,6 +19,7 @@ def commands_after(heading: str) -> str:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_new_user_can_type_the_commands(tmp_path):
     checkout = tmp_path / "checkout"
     checkout.mkdir()

@@ -67,6 +67,7 @@ def expression_of(suite_name):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("name", "expected"),
     [
@@ -90,6 +91,7 @@ def test_each_function_is_in_one_shard_whatever_else_is_collected():
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_marker_that_names_no_case_is_an_error(suite, tmp_path):
     (tmp_path / "test_x.py").write_text(TESTS.replace('gate_cases("a")', 'gate_cases("d")'))
     done, passed = suite()
@@ -106,6 +108,7 @@ def test_a_skipped_test_fails_the_full_suite(suite, tmp_path):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_search_takes_its_functions_in_turns_until_its_time_is_up(suite):
     done, passed = suite("--search", PYPLAY_SEED="7", PYPLAY_DEADLINE="1")
     assert (done.returncode, passed) == (0, [])

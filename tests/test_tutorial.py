@@ -30,6 +30,7 @@ STEPS = [
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_every_block_does_what_the_tutorial_says(tmp_path: Path) -> None:
     kept = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "PYPLAY_"))}
     environ = {**kept, "PATH": path_with_pyplay(), "HOME": str(tmp_path)}

@@ -38,6 +38,7 @@ def project(tmp_path, monkeypatch):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_calls_overlap_beside_an_event_loop_and_leave_the_program_alone(tmp_path, capfd):
     events, handlers = [], [signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)]
 
@@ -65,6 +66,7 @@ def test_calls_overlap_beside_an_event_loop_and_leave_the_program_alone(tmp_path
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_example_of_the_manual_plans_and_applies_once(tmp_path, capsys):
     exec(re.search(r"```python\n(.*?)```", MANUAL, re.DOTALL)[1], {})
     assert (tmp_path / "port").read_text() == "8080"
@@ -82,6 +84,7 @@ def test_an_invalid_playbook_raises_with_its_place(tmp_path):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_exception_of_the_callback_or_an_event_cancels_the_run(tmp_path):
     tasks = "[{command: sleep 200}, {file: {path: late, state: touch}}]"
     (tmp_path / "site.yml").write_text(f"- {{hosts: all, gather_facts: false, tasks: {tasks}}}")
@@ -140,6 +143,7 @@ def test_every_option_has_an_effect_and_is_in_the_manual():
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_stopped_run_is_resumed_by_its_id(tmp_path):
     events = []
     stopped = api.run("site.yml", inventory="hosts", extra_vars={"port": 0})
@@ -154,6 +158,7 @@ def test_a_stopped_run_is_resumed_by_its_id(tmp_path):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_program_that_has_pyplay_only_on_its_path_can_call_it(tmp_path):
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", "bare"], check=True)
     (tmp_path / "program").mkdir()

@@ -27,6 +27,7 @@ for name in shim_names():
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_every_module_can_be_imported():
     done = subprocess.run(
         [sys.executable, "-c", IMPORT_EVERYTHING],

@@ -255,6 +255,9 @@ def test_a_saved_plan_applies_the_old_values(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "a condition that is no boolean", "an empty condition", "a number as a condition", "vaultid", "dnf5"
+)
 @pytest.mark.parametrize(
     "files",
     [

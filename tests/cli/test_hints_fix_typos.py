@@ -49,6 +49,7 @@ def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Check:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("path", sorted(GOOD.glob("*.yml")), ids=lambda path: path.stem)
 def test_following_the_hint_fixes_the_playbook(path: Path, check: Check, capsys: pytest.CaptureFixture[str]) -> None:
     good = path.read_text()

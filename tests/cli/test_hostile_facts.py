@@ -39,6 +39,14 @@ PLACES = ["{root}/vaultpw", "../vaultpw", "./vaultpw", "library/../vaultpw", "an
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "ansible_facts_modules-gather_facts:-{root}/vaultpw",
+    "ansible_facts_modules-gather_facts:-../vaultpw",
+    "ansible_facts_modules-gather_facts:-./vaultpw",
+    "ansible_facts_modules-gather_facts:-library/../vaultpw",
+    "ansible_facts_modules-gather_facts:-ansible.builtin./vaultpw",
+    'word-action: "{{ word }} a=b"-ansible.builtin./vaultpw',
+)
 @pytest.mark.parametrize("place", PLACES)
 @pytest.mark.parametrize(
     ("name", "task"),
@@ -151,6 +159,14 @@ WRITTEN = [
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "set_fact-{{ playbook_dir }}/key",
+    "set_fact-{{ base }}/key",
+    "set_fact-plain",
+    "add_host-{{ playbook_dir }}/key",
+    "add_host-{{ base }}/key",
+    "add_host-{{ 'a' if inventory_hostname == 'h0' else 'b' }}",
+)
 @pytest.mark.parametrize("text", WRITTEN)
 @pytest.mark.parametrize("action", ["set_fact", "add_host"])
 def test_user_values_pass_through_set_fact_and_add_host(pyplay: CommandLine, action: str, text: str) -> None:
@@ -193,6 +209,14 @@ def test_addresses_may_be_data(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "ansible_host-ssh--oProxyCommand=touch pwned",
+    "ansible_host-ssh-x;touch pwned",
+    "ansible_host-ssh-`touch pwned`",
+    "ansible_host-ssh-x|touch pwned",
+    "ansible_user-ssh--oProxyCommand=touch pwned",
+    "ansible_user-openssh-x y",
+)
 @pytest.mark.parametrize("address", ["-oProxyCommand=touch pwned", "x;touch pwned", "$(touch pwned)", "`touch pwned`",
                                      "x\ntouch pwned", "x|touch pwned", "x y"])  # fmt: skip
 @pytest.mark.parametrize("way", ["ssh", "openssh"])
@@ -275,6 +299,7 @@ def test_values_of_the_command_line_count_as_user_values(pyplay: CommandLine, wo
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("add_host")
 @pytest.mark.parametrize(
     "name", ["add_host", "fetch", "copy", "include_vars", "set_fact", "script", "template", "pause"]
 )

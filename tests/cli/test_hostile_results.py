@@ -121,6 +121,7 @@ ODD_FILE_NAME = [
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("default")
 @pytest.mark.parametrize("reporter", REPORTERS)
 def test_every_reporter_shows_any_answer_and_any_file_name(pyplay: CommandLine, reporter: str) -> None:
     tasks = [*_tasks(pyplay, 0), *_tasks(pyplay, 1), *ODD_FILE_NAME]

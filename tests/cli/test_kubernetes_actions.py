@@ -82,6 +82,7 @@ def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, mes
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("src", "URL", "from it")
 @pytest.mark.parametrize(
     ("task", "key", "place"),
     [

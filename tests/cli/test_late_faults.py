@@ -54,6 +54,7 @@ def test_extra_vars_may_be_empty(word: str) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("files", "circle"),
     [

@@ -97,6 +97,7 @@ def test_a_host_that_does_not_answer_is_pointed_out(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("words0--Wait")
 @pytest.mark.parametrize(
     ("words", "keywords", "name"),
     [
@@ -127,6 +128,7 @@ def test_ctrl_c_removes_the_view_and_the_totals_say_so(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_rollout_has_the_view(tmp_path):
     site = Site(tmp_path)
     site.write({"app/site.yml": f"[{{hosts: all, gather_facts: false, tasks: [{waits('Wait', tmp_path / 'go')}]}}]"})

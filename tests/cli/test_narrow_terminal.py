@@ -42,6 +42,7 @@ def broken_lines(lines):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_no_command_leaves_it_to_the_terminal_to_break_lines(pyplay):
     pyplay.write(FILES)
     for words in (
@@ -60,6 +61,7 @@ def test_no_command_leaves_it_to_the_terminal_to_break_lines(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_playset_wraps_its_reports_but_not_its_yaml(pyplay):
     playset = {
         "name": "the-applications-of-the-shop",

@@ -49,6 +49,7 @@ PLAY = """
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("json", "minimal", "dense")
 @pytest.mark.parametrize("callback", ["default", "yaml", "json", "jsonl", "minimal", "dense", "unixy"])
 def test_nothing_hidden_is_shown(pyplay: CommandLine, callback: str) -> None:
     pyplay.write({"site.yml": PLAY, "more.yml": "- ping:\n", "library/warns.py": MODULE})

@@ -158,6 +158,9 @@ def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: st
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "{prompt: P}-\\x03c-0-Paused for", "{prompt: P}-typed\\n-0-typed", "{prompt: P, seconds: 20}-typed\\n-0-typed"
+)
 @pytest.mark.parametrize(
     ("key", "code", "message"),
     [("\x03c", 0, "Paused for"), ("\x03a", 2, "user requested abort"), ("typed\n", 0, "typed")],
@@ -204,6 +207,7 @@ def drawn(written: str) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("6")
 @pytest.mark.parametrize("columns", [6, 20, 40, 80, 200])
 def test_the_progress_line_keeps_its_counts_at_every_width(tmp_path: Path, columns: int) -> None:
     (tmp_path / "site.yml").write_text(SLOW)
@@ -221,6 +225,7 @@ def test_the_progress_line_keeps_its_counts_at_every_width(tmp_path: Path, colum
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("a person's terminal")
 @pytest.mark.parametrize(
     ("environ", "shown"),
     [

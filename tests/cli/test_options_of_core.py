@@ -16,7 +16,11 @@ from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
 ORACLE = os.environ.get("PYPLAY_ORACLE")
 OPTION = re.compile(r"(?<![\w-])--?[A-Za-z][\w-]*")
 
-pytestmark = [pytest.mark.parity, pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no ansible-core")]
+pytestmark = [
+    pytest.mark.parity,
+    pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no ansible-core"),
+    pytest.mark.full,
+]
 
 PROGRAMS = [
     *((name, None) for name in ANSIBLE_NAMES),

@@ -89,6 +89,9 @@ def parts(value: Any) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "markup-default", "markup-yaml", "markup-json", "markup-jsonl", "accents-default", "control-files"
+)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", TEXTS)
 def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -99,6 +102,7 @@ def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) 
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("port-default", "port-yaml", "port-json", "port-jsonl", "account-default", "negative-files")
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", NUMBERS)
 def test_no_number_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -134,6 +138,7 @@ READS = {
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("file-default", "file-yaml", "file-json", "file-jsonl", "name-jsonl", "no YAML-files")
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("kind", READS)
 def test_include_vars_shows_nothing_of_encrypted_files(pyplay: CommandLine, kind: str, sink: str) -> None:

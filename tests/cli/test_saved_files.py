@@ -133,6 +133,7 @@ def test_an_error_is_still_reported_if_the_history_cannot_load_its_cipher(pyplay
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_running_out_of_memory_names_the_file(pyplay):
     pyplay.write({"big.yml": "".join(f"key{n}: [a, b]\n" for n in range(400_000)), "site.yml": "[]"})
     done = subprocess.run(

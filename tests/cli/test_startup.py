@@ -202,6 +202,7 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_a_recorded_run_loads_the_recording_code(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYPLAY_LEDGER_URL", str(tmp_path / "ledger.db"))
     monkeypatch.setenv("PYPLAY_KEY_FILE", str(tmp_path / "key"))

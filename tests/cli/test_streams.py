@@ -28,6 +28,7 @@ def site(tmp_path: Path) -> Path:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("no stdin", "no stderr")
 @pytest.mark.parametrize(
     ("redirections", "code", "finished"),
     [
@@ -53,6 +54,11 @@ def test_a_run_with_odd_streams(site: Path, redirections: str, code: int, *, fin
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "nowhere.yml-2>/dev/full-1-",
+    "failing.yml -i h, -c local-2>/dev/full-2-",
+    "nowhere.yml-2>&1 >/dev/null | exit 0-1-1",
+)
 @pytest.mark.parametrize("buffered", ["", "1"])
 @pytest.mark.parametrize(
     ("words", "redirections", "code"),

@@ -42,6 +42,7 @@ def test_a_path_and_the_end_of_a_run_id_are_accepted(pyplay):
     assert sorted(re.findall(r"(?m)^ +([-~] \w+) /", preview)) == ["- block", "- line", "~ path"]
 
 
+@pytest.mark.full
 def test_an_undo_that_can_revert_nothing_asks_for_no_approval_and_its_preview_has_not_failed(pyplay):
     write_play(pyplay, FILE)
     assert pyplay(*APPLY).code == 0

@@ -32,6 +32,7 @@ def test_a_mistyped_workspace_or_stack_is_an_error(pyplay) -> None:
     assert [pyplay(*destroy, stack).code for stack in ("sight.yml", "site.yml", "site.yml")] == [1, 0, 0]
 
 
+@pytest.mark.full
 def test_nothing_is_reverted_beside_an_apply_that_has_recorded_no_change_yet(pyplay) -> None:
     inner = f'for c in "undo last" "destroy site.yml"; do "{sys.executable}" -m pyplay $c --auto-approve; echo $?; done'
     pyplay.write({"inner": inner, "site.yml": site("shell: 'sh inner >codes 2>errors'", "copy: {dest: a, content: x}")})
@@ -56,6 +57,7 @@ def test_a_failed_replacement_counts_as_a_removal(pyplay) -> None:
     assert (done.code, "Applied: 1 removed" in done.out + done.err) == (2, True), done
 
 
+@pytest.mark.full
 def test_what_undo_brings_back_is_managed_again(pyplay) -> None:
     for task in ("{name: Make, copy: {dest: made, content: x}}", "{name: Retire, file: {path: made, state: absent}}"):
         pyplay.write({"site.yml": site(task)})
@@ -67,6 +69,7 @@ def test_what_undo_brings_back_is_managed_again(pyplay) -> None:
     assert (pyplay("destroy", "site.yml", "--auto-approve").code, (pyplay.root / "made").exists()) == (0, False)
 
 
+@pytest.mark.full
 def test_a_rollback_is_reported_only_once_it_has_happened(pyplay) -> None:
     pyplay.write({"playset.yml": PLAYSET, "hosts": "box ansible_connection=local"})
     for word in ("good", "bad"):

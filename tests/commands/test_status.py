@@ -29,6 +29,7 @@ def states(pyplay, *words):
     return [row["state"] for row in json.loads(pyplay("status", "--json", *words).out)["rows"]]
 
 
+@pytest.mark.gate_cases("commands0-expected0", "commands4-expected4")
 @pytest.mark.parametrize(
     ("commands", "expected"),
     [

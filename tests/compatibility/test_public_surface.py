@@ -74,6 +74,7 @@ def test_no_public_name_is_lost() -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.skipif(not can_mount(), reason="needs mount namespaces")
 def test_no_exit_code_or_json_key_is_lost() -> None:
     assert not lost(listing("runs"), "run ")

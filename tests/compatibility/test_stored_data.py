@@ -54,12 +54,14 @@ def trees(request, tmp_path) -> StoredData:
     return data
 
 
+@pytest.mark.full
 def test_drift_finds_an_edit(ledger) -> None:
     ledger.run("site", "drift")
     ledger.write("host/app/app.conf", "edited\n")
     assert "app.conf" in ledger.run("site", "drift", code=2)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("edited", "resource"),
     [
@@ -76,6 +78,7 @@ def test_drift_tells_a_later_tasks_edit_from_an_edit_by_hand(trees, edited, reso
     assert [line for line in lines if resource in line and "not checked" not in line]
 
 
+@pytest.mark.gate_cases("0.7.0-database-file")
 @pytest.mark.parametrize(
     "edit",
     ["for f in *; do echo x >>$f; done", "git -c user.name=a -c user.email=a@b commit -q --allow-empty -m by-hand"],
@@ -86,17 +89,20 @@ def test_drift_finds_an_edit_of_a_checkout(trees, edit) -> None:
     assert "~ checkout /media/host/checkout" in trees.run("trees", "drift", code=2)
 
 
+@pytest.mark.gate_cases("0.7.0-database")
 def test_drift_finds_that_a_checkout_is_gone(trees) -> None:
     shutil.rmtree(trees.root / "host/checkout")
     assert "checkout /media/host/checkout is missing" in trees.run("trees", "drift", code=2)
 
 
+@pytest.mark.gate_cases("0.7.0-database")
 def test_undo_removes_an_archive_and_a_checkout(trees) -> None:
     assert "the task 'Raise'" in trees.run("trees", "undo", "last", "--auto-approve", code=2)
     assert [name for name in ("release", "checkout", "banner") if (trees.root / "host" / name).exists()] == []
     assert trees.read("host/limits") == "files=2\n"
 
 
+@pytest.mark.full
 def test_reading_leaves_the_ledger_to_its_release(data) -> None:
     def version():
         with closing(sqlite3.connect(data.root / "site/.pyplay/ledger.db")) as database:
@@ -114,6 +120,7 @@ def test_undo_restores_former_contents(ledger) -> None:
     assert not (ledger.root / "host/app").exists()
 
 
+@pytest.mark.full
 def test_undo_works_after_a_rekey(ledger) -> None:
     assert "Left unchanged" not in ledger.run("site", "ledger", "rekey", "--new-key-file", "../new.key")
     key = ledger.read("new.key").strip()
@@ -123,6 +130,7 @@ def test_undo_works_after_a_rekey(ledger) -> None:
     assert (ledger.read("host/motd"), ledger.read("host/hosts")) == ("original\n", "localhost\n")
 
 
+@pytest.mark.full
 def test_destroy_works_after_a_purge(data) -> None:
     assert "another key" not in data.run("site", "ledger", "purge", "--auto-approve")
     data.run("site", "drift")
@@ -130,6 +138,7 @@ def test_destroy_works_after_a_purge(data) -> None:
     assert (data.read("host/motd"), data.read("host/hosts")) == ("original\n", "localhost\n")
 
 
+@pytest.mark.full
 def test_a_rollout_continues_after_a_rekey(data) -> None:
     data.run("fleet", "ledger", "rekey", "--new-key-file", "../new.key")
     key = data.read("new.key").strip()
@@ -138,6 +147,7 @@ def test_a_rollout_continues_after_a_rekey(data) -> None:
     assert data.read("host/shop-prod") == "r1"
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("release", RELEASES[RELEASES.index("0.10.0") :])
 def test_a_rollback_returns_to_a_stored_revision(release, tmp_path) -> None:
     data = StoredData.unpacked(release, tmp_path)
@@ -154,6 +164,7 @@ def test_a_saved_plan_is_shown(data) -> None:
     assert ("+port=81" in text, "app/notes" in text, "open-sesame" in text) == (True, True, False)
 
 
+@pytest.mark.full
 def test_a_saved_plan_is_applied_from_its_own_inputs(data) -> None:
     data.write("site/templates/app.conf.j2", "edited after the plan\n")
     data.write("host/app/cache", "")
@@ -169,12 +180,14 @@ def test_a_saved_plan_is_applied_from_its_own_inputs(data) -> None:
     data.run("site", "drift")
 
 
+@pytest.mark.full
 def test_a_saved_plan_stops_at_a_change_made_since(data) -> None:
     data.write("host/app/app.conf", "hotfix\n")
     data.run("site", "apply", "change.plan", code=6)
     assert data.read("host/app/app.conf") == "hotfix\n"
 
 
+@pytest.mark.full
 def test_a_rollout_goes_on_where_it_paused(data) -> None:
     data.write("host/shop-dev", "a second sync would replace this")
     data.run("fleet", "playset", "sync", code=3)
@@ -184,6 +197,7 @@ def test_a_rollout_goes_on_where_it_paused(data) -> None:
     assert (data.read("host/shop-dev"), data.read("host/shop-prod")) == ("a second sync would replace this", "r1")
 
 
+@pytest.mark.full
 def test_a_locked_install_repeats_from_the_mirror(data) -> None:
     lock = data.read("client/pyplay.lock")
     data.run("client", "mirror", "verify", "../mirror")
@@ -195,6 +209,7 @@ def test_a_locked_install_repeats_from_the_mirror(data) -> None:
     assert data.read("client/pyplay.lock") == lock
 
 
+@pytest.mark.gate_cases("0.1.0", "0.11.0")
 def test_cached_facts_are_read(data) -> None:
     assert '"north"' in data.run("facts", "adhoc", "localhost", "-m", "debug", "-a", "var=rack")
 
@@ -223,6 +238,7 @@ def test_a_stopped_run_is_resumed(stopped) -> None:
     assert stopped.read("host/trace-two") == finished.replace("y\na\nb\nc", "y\na\nc\nb")
 
 
+@pytest.mark.full
 def test_a_pending_handler_is_run(stopped) -> None:
     stopped.write("stopped/site.yml", stopped.read("stopped/site.yml").replace("notify: Reload", "changed_when: false"))
     stopped.run("stopped", "site.yml", "-i", "hosts", "-e", "colour=red", "--run-pending-handlers", *VAULT)

@@ -95,6 +95,7 @@ def lines(out: str) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="one core: there is no early zygote")
 @pytest.mark.parametrize("more", [(), ("-e", '{"x": {"deep": [1, "{{ of_group }}"]}}', "-v"), ("--check", "--diff")])
 def test_a_run_is_the_same_whether_inputs_were_sent_or_inherited(project: Path, more: tuple[str, ...]) -> None:

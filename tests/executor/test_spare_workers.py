@@ -48,6 +48,7 @@ def take_counts(host: Any) -> tuple[int, int]:
     return counts
 
 
+@pytest.mark.full
 def test_a_command_starts_one_runner_on_each_host(pyplay: Any) -> None:
     def check(hosts: Any, _: Any) -> None:
         succeed(pyplay, "apply")

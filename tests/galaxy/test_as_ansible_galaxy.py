@@ -149,6 +149,7 @@ def contents(top):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("range", "excluded version", "pre-release", "named pre-release", "no dependencies", "conflict")
 @pytest.mark.parametrize("name", INSTALLS)
 def test_an_install_from_the_stand_in(name, stand_ins, files, tmp_path):
     scenario = INSTALLS[name]

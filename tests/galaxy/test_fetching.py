@@ -85,6 +85,7 @@ def test_a_collection_may_depend_on_a_repository(project: InProcess) -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 def test_the_same_files_are_packed_as_by_ansible_galaxy(project: InProcess) -> None:
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE names no directory of ansible-core")
     source = make_collection(project.root, "acme.own", "1.0.0")

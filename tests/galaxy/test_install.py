@@ -208,6 +208,7 @@ def test_an_install_that_is_killed_leaves_the_old_or_the_new_one(project: Projec
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_two_installs_at_once_both_succeed(project: Project) -> None:
     archives = [pack_collection(make_collection(project.root, f"acme.a{n}", "1.0.0"), project.root) for n in range(2)]
     running = [

@@ -115,6 +115,7 @@ def test_each_kind_of_login_installs_from_a_private_server(project, hub, login):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("refresh token")
 @pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE is not set")
 @pytest.mark.parametrize("login", LOGINS)
 def test_ansible_galaxy_logs_in_to_the_same_hub(project, hub, login):

@@ -57,6 +57,7 @@ def states(site):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("run")
 @pytest.mark.parametrize(("first", "second"), [(PLAIN, APPLY), (APPLY, PLAIN)], ids=["run", "apply"])
 def test_a_namesake_clears_neither_failure_nor_handler_and_a_rename_keeps_them(site, first, second) -> None:
     fail_on_live(site, first)
@@ -148,6 +149,7 @@ def test_a_success_without_an_identity_mends_nothing(site, state) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("run")
 @pytest.mark.parametrize("command", [PLAIN, APPLY], ids=["run", "apply"])
 def test_a_host_that_only_may_be_the_same_does_not_use_up_the_handler(site, command) -> None:
     fail_on_live(site, command)
@@ -159,6 +161,7 @@ def test_a_host_that_only_may_be_the_same_does_not_use_up_the_handler(site, comm
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("run")
 @pytest.mark.parametrize("command", [PLAIN, APPLY], ids=["run", "apply"])
 def test_a_handler_follows_its_host_to_a_new_address_once(site, command) -> None:
     def move(number):

@@ -190,6 +190,7 @@ class Team:
             assert shown == [*self.is_ok[stage].items()], "\n".join([*self.story, f"{user} asks about {stage}"])
 
 
+@pytest.mark.gate_cases("2")
 @pytest.mark.parametrize("seed", seeds([*range(3), 80_045], fresh=40))
 def test_ok_means_that_the_newest_attempt_has_completed(pyplay, seed):
     random = Random(seed)

@@ -103,6 +103,7 @@ def test_secrets_are_masked_in_names_and_output(pyplay, runs) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_each_command_is_one_run_and_an_apply_has_the_id_of_the_ledger(pyplay, runs, state) -> None:
     pyplay.play("- copy: {content: x, dest: '{{ playbook_dir }}/x'}", "--check")
     pyplay("plan", "site.yml", "-o", "saved")

@@ -45,6 +45,7 @@ def open_report(browser, state, tmp_path):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_host_that_changed_and_then_failed_counts_as_changed(state, open_report) -> None:
     tasks = {"Write": {"web1": "changed", "web2": "changed"}, "Verify": {"web1": "ok", "web2": "failed"}}
     record(state, "run", tasks)
@@ -53,6 +54,7 @@ def test_a_host_that_changed_and_then_failed_counts_as_changed(state, open_repor
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_click_through_a_report(state, open_report) -> None:
     changed = {"status": "changed", "path": f"/etc/{MARKUP}", "diff": DIFF}
     tasks = {
@@ -94,6 +96,7 @@ def test_click_through_a_report(state, open_report) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_thousand_hosts_and_a_hundred_tasks(state, open_report, tmp_path) -> None:
     results = dict.fromkeys((f"web{number}" for number in range(1000)), "ok")
     tasks = {f"Task {number}": results for number in range(99)} | {"Last": results | {"web777": "failed"}}
@@ -128,6 +131,7 @@ def test_a_report_says_what_is_left_to_do(state, open_report) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_click_through_the_fleet(state, open_report, tmp_path) -> None:
     hosts = dict.fromkeys((f"web{number}" for number in range(60)), "ok")
     record(state, "first", {"Task": hosts | {MARKUP: "changed"}}, job="javascript:alert(1)")
@@ -153,6 +157,7 @@ def test_click_through_the_fleet(state, open_report, tmp_path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_tiles_of_the_fleet_add_up_and_names_stay_whole(state, open_report) -> None:
     long_name = "web-frontend-01.eu-west-1.production.example.org"
     record(state, "first", {"Task": {long_name: "ok", "db": "ok"}})

@@ -54,6 +54,7 @@ def seen(state, settings, warn=pytest.fail):
         return [row["id"] for row in database.execute("SELECT id FROM runs ORDER BY began")]
 
 
+@pytest.mark.full
 def test_two_users_and_a_pull_host_see_the_same(pyplay, url, sql) -> None:
     site, node = Site(pyplay), os.uname().nodename
     ann, bob, host = ({"HOME": str(site.root / name), "PYPLAY_HISTORY_URL": url} for name in ("ann", "bob", "host"))

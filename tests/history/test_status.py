@@ -331,6 +331,7 @@ def test_a_row_is_retired_until_it_runs_again(pyplay, state, rows, runs) -> None
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_drift_plans_and_undos_stay_with_their_playbook(pyplay, rows) -> None:
     site = Site(pyplay)
     for name in "one", "two":
@@ -348,6 +349,7 @@ def test_drift_plans_and_undos_stay_with_their_playbook(pyplay, rows) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("two-command0-expected0")
 @pytest.mark.parametrize(
     ("deleted", "command", "expected"),
     [

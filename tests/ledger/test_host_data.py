@@ -227,6 +227,7 @@ def applied(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("is_declared", [False, True], ids=["ledger mv", "moved"])
 def test_nothing_stays_under_the_old_name_after_real_applies(pyplay, applied, is_declared):
     pyplay.write({"hosts": (pyplay.root / "hosts").read_text().replace("web1", "www1")})

@@ -26,6 +26,7 @@ def test_a_write_into_a_dead_connection_has_a_limit():
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_standby_is_named_and_passed_over_if_the_url_has_the_primary_too(pyplay):
     pyplay.write({"site.yml": "- {hosts: localhost, gather_facts: false, tasks: [copy: {dest: x, content: x}]}"})
 

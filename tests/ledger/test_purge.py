@@ -28,6 +28,7 @@ def holds(site, text):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_rotated_secret_is_gone_and_the_hosts_stay_managed(site):
     first = site.apply(LEAKED)
     site.apply(CURRENT)
@@ -56,6 +57,7 @@ def test_a_rotated_secret_is_gone_and_the_hosts_stay_managed(site):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("sqlite-words0")
 @pytest.mark.parametrize("words", [("destroy", "site.yml", "--auto-approve"), ("ledger", "forget", "*")])
 def test_nothing_stays_of_an_ended_stack(site, words):
     (site.host / "token").write_text(LEAKED)  # a destroy leaves this file
@@ -66,6 +68,7 @@ def test_nothing_stays_of_an_ended_stack(site, words):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_named_runs_lose_only_what_no_other_run_uses(pyplay):
     site = SecretSite(pyplay)
     first, second, third = site.apply(LEAKED), site.apply(LEAKED), site.apply(CURRENT)
@@ -79,6 +82,7 @@ def test_named_runs_lose_only_what_no_other_run_uses(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_undo_does_not_pass_over_a_later_purged_run(pyplay):
     site = SecretSite(pyplay)
     _, second, third = site.apply("first"), site.apply("second"), site.apply(CURRENT)
@@ -88,6 +92,7 @@ def test_an_undo_does_not_pass_over_a_later_purged_run(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_newest_runs_and_other_stacks_can_be_kept(pyplay):
     site = SecretSite(pyplay)
     pyplay.write({"other.yml": "- {hosts: localhost, gather_facts: false, tasks: [copy: {dest: o, content: o}]}"})
@@ -112,6 +117,7 @@ def test_an_original_state_stays_and_is_named(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_bad_input_and_a_declined_question_delete_nothing(pyplay):
     site = SecretSite(pyplay)
     first, _ = site.apply(LEAKED), site.apply(CURRENT)
@@ -128,6 +134,7 @@ def test_bad_input_and_a_declined_question_delete_nothing(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("tokens", "is_gone"),
     [
@@ -183,6 +190,7 @@ def test_a_line_forgets_the_text_of_its_neighbours_and_still_finds_its_place(pyp
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_purge_names_the_hosts_that_have_missed_the_newest_revision(pyplay):
     site = SecretSite(pyplay)
     pyplay.write(

@@ -118,6 +118,7 @@ def test_a_saved_file_that_is_a_backup_of_the_ledger_keeps_its_bytes(ledger, wit
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_all_commands_work_with_the_new_key(site):
     key_file = site.host.with_name("new.key")
     first = site.apply("first")
@@ -161,6 +162,7 @@ def test_an_unchanged_host_is_still_skipped(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_repeated_command_finishes_the_histories(pyplay, postgres):
     site = SecretSite(pyplay)
     rekey = "ledger", "rekey", "--new-key-file", "../new.key"
@@ -209,6 +211,7 @@ def test_mistakes_are_refused_and_other_workspaces_are_named(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_job_that_still_has_the_old_key_does_not_block_a_rollback(pyplay):
     site = SecretSite(pyplay)
     subprocess.run(["git", "init", "-q"], cwd=site.project, check=True)

@@ -176,6 +176,7 @@ def test_sqlite_in_a_read_only_directory(tmp_path, writer):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("new")
 @pytest.mark.parametrize("ledger_is", ["new", "in use"])
 def test_sqlite_on_a_full_disk(tmp_path, ledger_is):
     (tmp_path / "disk").mkdir()

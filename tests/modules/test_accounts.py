@@ -143,6 +143,7 @@ STEPS: list[tuple[str, dict[str, Any], dict[str, list[str]]]] = [
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("shadow")
 @pytest.mark.parametrize("name", FAMILIES)
 def test_the_life_cycle_of_an_account(module: RunModule, family: Callable[[str], Path], name: str) -> None:
     top = family(name)

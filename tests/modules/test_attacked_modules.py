@@ -349,6 +349,7 @@ def status_of(path: Path) -> tuple[int, int, int]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("acl", "file parents", "yum_repository")
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root, whom an attacker wants to lead astray")
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.module} {row.label}".strip())
 def test_root_is_not_redirected(module: RunModule, place: Path, row: Row, port: str) -> None:

@@ -132,6 +132,7 @@ def without_backups(entries: Mapping[str, Entry]) -> dict[str, Entry]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("copy content", "file hard")
 @pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case.module} {case.label}")
 def test_each_file_is_old_or_new_and_the_next_run_finishes(place: Path, case: Case) -> None:
     top, chance = place / "top", random.Random(case.label)  # random times, not secrets

@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 LAB = os.environ.get("PYPLAY_LAB", "")
 HOST = "h1"
 
-pytestmark = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="PYPLAY_LAB names no lab command")]
+pytestmark = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="PYPLAY_LAB names no lab command"), pytest.mark.full]
 
 
 def packed(name: str) -> bytes:

@@ -117,6 +117,7 @@ def words(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("uri: method", "uri: body", "uri: body_format", "uri: client_cert", "apt_key: validate_certs")
 @pytest.mark.parametrize("row", WEB_ROWS, ids=lambda row: f"{row.base.module}: {row.option}")
 def test_leaving_it_out_changes_what_is_asked_of_a_server(
     load: Callable[[str], Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, row: Varied, words: dict[str, str]

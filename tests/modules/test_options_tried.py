@@ -171,6 +171,7 @@ def holes(name: str, tried: dict[str, set[str]]) -> set[str]:
     }
 
 
+@pytest.mark.full
 def test_every_option_is_given_a_value(tried: dict[str, set[str]]) -> None:
     excused = {name: NOTHING_TO_SEE.get(name, set()) | OTHER_HOSTS.get(name, set()) for name in NAMES}
     assert {name: holes(name, tried) for name in NAMES} == excused

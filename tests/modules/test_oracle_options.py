@@ -19,7 +19,11 @@ POSIX = {"acl", "at", "authorized_key", "mount", "patch", "seboolean", "selinux"
 NAMES = sorted({path.stem for path in (ROOT / "modules").glob("*.py")} - POSIX)
 KEPT_CHOICES = {"follow_redirects": {"yes", "no"}}  # ansible-core 2.22 has removed them
 
-pytestmark = [pytest.mark.parity, pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no ansible-core")]
+pytestmark = [
+    pytest.mark.parity,
+    pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no ansible-core"),
+    pytest.mark.full,
+]
 
 
 @pytest.fixture(scope="module")

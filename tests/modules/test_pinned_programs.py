@@ -97,6 +97,7 @@ def site(request: pytest.FixtureRequest, place: Path) -> Site:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("git-app", "git-new/app", "subversion-alias/app", "synchronize-.")
 @pytest.mark.parametrize("dest", ["app", "new/app", "alias/app", "real/../app", "."])
 def test_ordinary_work_in_a_users_directory_is_done(
     module: RunModule, site: Site, dest: str, monkeypatch: pytest.MonkeyPatch
@@ -190,6 +191,7 @@ def test_the_destination_is_swapped_before_it_is_filled(module: RunModule, site:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("git-above", "git-above/app", "subversion-above/app", "synchronize-above/app/sub")
 @pytest.mark.parametrize("swapped", ["above", "above/app", "above/app/sub"])
 def test_a_directory_is_swapped_before_an_update(module: RunModule, site: Site, swapped: str) -> None:
     """The link leads to another checkout of root's."""
@@ -206,6 +208,7 @@ def test_a_directory_is_swapped_before_an_update(module: RunModule, site: Site, 
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("git")
 def test_an_attacker_swaps_all_the_time(module: RunModule, site: Site) -> None:
     for each in (site.lair / "app", site.hall):
         assert module(site.module, **site.options(each, 1), **{"in_place": True} if site.module == "subversion" else {})

@@ -45,6 +45,7 @@ def pip(module, place, monkeypatch):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("name", "extra_args", "installed"),
     [

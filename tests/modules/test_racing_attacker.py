@@ -88,6 +88,7 @@ def backups(lair: Path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("mode-program0")
 @pytest.mark.parametrize(
     ("work", "program"), [(mode, SWAP), (owner, SWAP), (content, PLANT), (content, SWAP), (backups, SWAP)]
 )

@@ -94,6 +94,7 @@ def both(run_dnf: RunDnf, **args: Any) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @REAL
 def test_packages_are_installed_updated_and_removed(run_dnf: RunDnf, repository: Path) -> None:
     assert both(run_dnf, name="bar") == ["Installed: bar-1.0-1.noarch", "Installed: foo-2.0-1.noarch"]
@@ -110,6 +111,7 @@ def test_packages_are_installed_updated_and_removed(run_dnf: RunDnf, repository:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @REAL
 def test_dependencies_are_removed_where_asked(run_dnf: RunDnf) -> None:
     run_dnf(name="bar,baz")
@@ -122,6 +124,7 @@ def test_dependencies_are_removed_where_asked(run_dnf: RunDnf) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @REAL
 def test_dnf_names_a_missing_package(run_dnf: RunDnf) -> None:
     missing = run_dnf(name="nope")
@@ -148,6 +151,7 @@ def test_unsigned_packages_are_refused(run_dnf: RunDnf) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @REAL
 def test_downloads_and_lists(run_dnf: RunDnf, tmp_path: Path) -> None:
     done = run_dnf(name="baz", download_only=True, download_dir=str(tmp_path / "dl"))
@@ -193,6 +197,7 @@ def key(tmp_path: Path) -> Path:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_keys_are_read_without_gpg(key: Path) -> None:
     fingerprints = key.with_name("fingerprints").read_text().split()
     for name in ("key.asc", "key.gpg"):
@@ -209,6 +214,7 @@ def test_an_invalid_key_is_refused(data: bytes) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @REAL
 def test_rpm_key_checks_the_fingerprint_and_imports(
     module: RunModule, key: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -234,6 +240,7 @@ def test_rpm_key_checks_the_fingerprint_and_imports(
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.skipif(shutil.which("apt-key") is None, reason="apt-key is not installed")
 def test_apt_key_does_what_it_predicts(module: RunModule, key: Path, tmp_path: Path) -> None:
     fingerprint = key.with_name("fingerprints").read_text().split()[0]
@@ -305,6 +312,7 @@ URIs: https://packages.example.org
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_sources_of_apt(load: Any, tmp_path: Path, key: Path) -> None:
     loaded = load("deb822_repository")
     loaded.SOURCES, loaded.KEYRINGS = str(tmp_path / "sources"), str(tmp_path / "rings")
@@ -353,6 +361,7 @@ def test_disable_gpg_check_overrides_the_repository(module: RunModule, repositor
 
 @REAL
 @pytest.mark.long
+@pytest.mark.full
 def test_the_key_of_a_repository_is_imported_and_checked(module, repository, key, tmp_path):
     shutil.copytree(repository / "repo", tmp_path / "repo")
     macros = [f"_gpg_path {tmp_path}/gpg", "_gpg_name t@example.org", f"__gpg {shutil.which('gpg')}"]

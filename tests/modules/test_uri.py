@@ -66,6 +66,7 @@ def test_a_server_cannot_fill_the_memory_or_set_the_status(module: RunModule, ad
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_response_that_is_too_large_for_memory_can_be_saved(module: RunModule, address: str, tmp_path: Path) -> None:
     dest = tmp_path / "large"
     assert [module("uri", url=f"{address}/large", dest=dest)["changed"] for _ in range(2)] == [True, True]

@@ -59,6 +59,7 @@ def refusals(root: Path, found: dict[str, Any]) -> set[tuple[str, str, str]]:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @needs_oracle
 def test_what_ansible_core_accepts_passes_the_check(tmp_path: Path) -> None:
     has_posix = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")

@@ -40,6 +40,7 @@ CALLS: list[dict[str, Any]] = [
 ]
 
 
+@pytest.mark.full_cases("--list-tasks")
 @pytest.mark.parametrize("arguments", [[], ["--list-tasks"], ["--list-tags"], ["--tags", "x"]], ids=" ".join)
 def test_apply_is_rendered_as_in_core(arguments: list[str], tmp_path: Path) -> None:
     tasks: list[dict[str, Any]] = []

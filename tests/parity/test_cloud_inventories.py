@@ -12,7 +12,7 @@ import yaml
 from inventories.compare import Project, Vaulted, as_yaml, differences, without_trust
 from inventories.world import CLOUDS, CORES
 
-pytestmark = [pytest.mark.parity, pytest.mark.needs("ip", "openssl")]
+pytestmark = [pytest.mark.parity, pytest.mark.needs("ip", "openssl"), pytest.mark.full]
 
 TABLE = yaml.safe_load((Path(__file__).parent / "inventories/clouds.yml").read_text())
 PLUGINS = TABLE["plugins"]

@@ -85,6 +85,7 @@ def project(settings: str, keywords: dict[str, Any]) -> dict[str, Any]:
     }
 
 
+@pytest.mark.gate_cases("keywords")
 @pytest.mark.parametrize(("settings", "arguments", "keywords"), SOURCES.values(), ids=SOURCES.keys())
 def test_each_place_sees_the_same(
     settings: str, arguments: tuple[str, ...], keywords: dict[str, Any], tmp_path: Path
@@ -94,6 +95,7 @@ def test_each_place_sees_the_same(
     assert not differences(core, ours)
 
 
+@pytest.mark.full
 @needs_old_oracle
 def test_each_place_sees_the_same_as_in_the_old_release(tmp_path: Path) -> None:
     files = project(SETTINGS + "[pyplay]\ncompat = 2.16\n", {"port": 2210})

@@ -29,6 +29,7 @@ LEVELS: dict[str, Any] = {
 }
 
 
+@pytest.mark.gate_cases("fact", "hint")
 @pytest.mark.parametrize("level", LEVELS.values(), ids=LEVELS.keys())
 def test_environment_before_facts(level: Any, tmp_path: Path) -> None:
     variables = {"path": "{{ ansible_env.PATH }}", "paths": {"P": "{{ ansible_env.PATH }}"}}

@@ -6,7 +6,7 @@ import pytest
 from empty_values import project
 from projects import differences, needs_oracle, run_both
 
-pytestmark = [pytest.mark.parity, needs_oracle]
+pytestmark = [pytest.mark.parity, needs_oracle, pytest.mark.full]
 
 CASES = [
     ("task.loop", "null"),

@@ -50,6 +50,7 @@ FLOWS: dict[str, list[Any]] = {
 }
 
 
+@pytest.mark.gate_cases("failed-forced", "end_batch-forced")
 @pytest.mark.parametrize("forced", [True, False], ids=["forced", "plain"])
 @pytest.mark.parametrize("flow", FLOWS.values(), ids=FLOWS.keys())
 def test_the_same_hosts_continue_as_in_core(flow: list[Any], tmp_path: Path, *, forced: bool) -> None:

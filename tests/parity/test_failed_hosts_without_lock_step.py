@@ -15,7 +15,7 @@ from test_failed_hosts import THREE, show
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = [pytest.mark.parity, needs_oracle]
+pytestmark = [pytest.mark.parity, needs_oracle, pytest.mark.full]
 
 ON_B: dict[str, Any] = {"when": "inventory_hostname == 'b'"}
 FAIL = {"name": "fails", "fail": {"msg": "x"}, **ON_B}

@@ -78,6 +78,7 @@ def looping() -> list[dict[str, Any]]:
     return tasks
 
 
+@pytest.mark.full
 def test_each_place_of_a_task(tmp_path: Path) -> None:
     inner = [task for task in looping() if task["name"].startswith(("template", "include_vars", "copy"))]
     files = {

@@ -37,11 +37,13 @@ def results(case: Path, directory: Path, strategy: str) -> list[Any]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("inventory_changes")
 @pytest.mark.parametrize("case", sorted(CASES.iterdir()), ids=lambda path: path.name)
 def test_graph_does_what_linear_does(case: Path, tmp_path: Path) -> None:
     assert results(case, tmp_path / "case", "graph") == results(case, tmp_path / "case", "linear")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("batch", seeds(range(5), fresh=10))
 def test_random_tasks_on_few_paths_end_as_under_linear(batch: int, tmp_path: Path) -> None:
     linear, graph = (Server(sys.executable, "pyplay", tmp_path, {"ANSIBLE_STRATEGY": s}) for s in ("linear", "graph"))

@@ -24,7 +24,7 @@ from test_parity import run as run_case
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = pytest.mark.parity
+pytestmark = [pytest.mark.parity, pytest.mark.full]
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
 TOO_NEW = ("argument_specs", "inventory_changes", "loops", "modules-repos", "templates")
 """The cases with a module that 2.16 lacks, or about keywords, results and filters that stay pyplay's and have changed since."""

@@ -59,6 +59,12 @@ def _vaulted(match):
     return f"!vault {json.dumps(vault.encrypt(match[1].encode(), PASSWORD))}"
 
 
+@pytest.mark.gate_cases(
+    "a host joins and leaves groups-2.22",
+    "a host joins and leaves groups-2.16",
+    "groups are nested deeply-2.22",
+    "groups are nested deeply-2.16",
+)
 @pytest.mark.parametrize(("name", "core"), CASES)
 def test_a_case(world, tmp_path, name, core):
     case, compat = TABLE[name], core if core == "2.16" else ""

@@ -35,6 +35,7 @@ def _meaning(parsed: Any) -> tuple[dict[str, str], list[str]]:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @needs_oracle
 def test_text_that_core_accepts_means_the_same() -> None:
     random = Random(1)

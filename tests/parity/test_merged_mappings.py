@@ -77,6 +77,7 @@ TASKS: dict[str, list[Any]] = {
 }  # fmt: skip
 
 
+@pytest.mark.gate_cases("layers", "set_fact", "templates")
 @pytest.mark.parametrize("tasks", TASKS.values(), ids=TASKS.keys())
 def test_variables_of_a_play_merge_as_in_core(tasks: list[Any], tmp_path: Path) -> None:
     site = [
@@ -86,6 +87,7 @@ def test_variables_of_a_play_merge_as_in_core(tasks: list[Any], tmp_path: Path) 
     assert not differences(*run_both({**FILES, "site.yml": site}, tmp_path, *extra))
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("form", [("--host", "a"), ("--list",), ("--list", "--export")], ids=" ".join)
 def test_variables_of_an_inventory_merge_as_in_core(form: tuple[str, ...], tmp_path: Path) -> None:
     write(tmp_path, INVENTORY)

@@ -93,6 +93,7 @@ def run(
     return output, names
 
 
+@pytest.mark.gate_cases("add_host", "apt_key", "assemble", "yum_repository")
 @pytest.mark.parametrize("case", cases())
 def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Path) -> None:
     theirs, ours = tmp_path / "core" / "case", tmp_path / "pyplay" / "case"

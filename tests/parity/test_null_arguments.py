@@ -42,6 +42,7 @@ def ends(told: Any) -> dict[str, list[Any]]:
     }
 
 
+@pytest.mark.full
 def test_null_is_accepted_where_core_accepts_it(tmp_path: Path) -> None:
     tasks: list[Any] = []
     for kind in TYPES:

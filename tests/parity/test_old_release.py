@@ -46,6 +46,7 @@ def test_values_and_conditions_are_those_of_the_old_release(pair: Pair) -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.gate_cases("1", "2", "3")
 @needs_old_oracle
 @pytest.mark.parametrize("seed", range(1, 51))
 def test_random_projects_agree_or_differ_as_documented(pair: Pair, seed: int) -> None:

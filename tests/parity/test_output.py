@@ -19,6 +19,7 @@ ORACLE = os.environ.get("PYPLAY_ORACLE")
 pytestmark = [
     pytest.mark.parity,
     pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no directory with ansible-playbook"),
+    pytest.mark.full,
 ]
 
 PLAYBOOK = r"""

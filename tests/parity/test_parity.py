@@ -100,11 +100,15 @@ def command_lines(case: Path) -> list[list[str]]:
 EACH_CASE = pytest.mark.parametrize("case", sorted(p for p in CASES.iterdir() if p.is_dir()), ids=lambda p: p.name)
 
 
+@pytest.mark.gate_cases(
+    "argument_specs", "check", "conditions", "delegation", "ended_while_failing", "facts", "inventory_changes"
+)
 @EACH_CASE
 def test_pyplay_does_what_ansible_core_does(case: Path, tmp_path: Path) -> None:
     compare(case, tmp_path)
 
 
+@pytest.mark.gate_cases("inventory_changes")
 @EACH_CASE
 def test_a_run_whose_tasks_are_all_handed_over_does_the_same(case: Path, tmp_path: Path) -> None:
     compare(case, tmp_path, "-e", f"pyplay_ansible={ORACLE}/ansible-playbook")

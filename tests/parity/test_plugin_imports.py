@@ -8,7 +8,7 @@ import pytest
 from cores import NEW, needs_new
 from starts import run_command
 
-pytestmark = [pytest.mark.parity, needs_new]
+pytestmark = [pytest.mark.parity, needs_new, pytest.mark.full]
 
 KINDS = "action become cache callback cliconf connection filter httpapi inventory lookup netconf shell strategy"
 KINDS += " terminal test vars"

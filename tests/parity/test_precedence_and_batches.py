@@ -65,6 +65,7 @@ def test_conditions_of_dependencies_come_before_those_around_the_import(tmp_path
     assert not differences(*run_both(files, tmp_path, "-v"))
 
 
+@pytest.mark.gate_cases("a,b-keywords0-b", "a,b-keywords4-b", "a,b-keywords9-b")
 @pytest.mark.parametrize(
     ("hosts", "keywords", "failing"),
     [
@@ -140,6 +141,7 @@ def _without_faults(entry: Any) -> Any:
     )
 
 
+@pytest.mark.gate_cases("inventory-keywords0", "reverse_sorted-keywords0", "reverse_inventory-keywords2")
 @pytest.mark.parametrize("keywords", [{}, {"serial": 1}, {"serial": [2, 1], "hosts": "c:a:b"}])
 @pytest.mark.parametrize("order", ["inventory", "sorted", "reverse_sorted", "reverse_inventory"])
 def test_order_applies_to_batches_and_not_to_the_hosts_of_a_play(

@@ -61,6 +61,7 @@ def test_conditions_see_projections_as_in_core(tmp_path: Path) -> None:
     assert not differences(*run_both({"site.yml": [play(*tasks)]}, tmp_path))
 
 
+@pytest.mark.gate_cases("none", "True")
 @pytest.mark.parametrize("name", ["none", "not", "true", "True", "1x", "a-b", "x"])
 def test_projections_take_the_names_that_core_takes(name: str, tmp_path: Path) -> None:
     for number, register in enumerate((name, {name: "_task.result"})):

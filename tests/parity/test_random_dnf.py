@@ -111,6 +111,7 @@ def compare(args, way, world, core, tmp_path):
         comparison.agrees()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds([*range(30), 80166, 80216, 80268], 80))
 def test_a_drawn_call_ends_as_under_ansible_core(seed, world_of, core, tmp_path):
     world, rng = world_of(seed // EXAMPLES_PER_WORLD), random.Random(seed)
@@ -145,6 +146,7 @@ RARE = [
 ]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("row", [(*row[:2], name) for row in RARE for name in row[2]], ids=str)
 def test_a_rare_call_ends_as_under_ansible_core(row, world_of, core, tmp_path):
     world, (state, *flags), name = world_of(row[0]), row[1].split(), row[2]

@@ -36,6 +36,7 @@ def differing(cases: list[Draw]) -> dict[str, list[str]]:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @needs_oracle
 def test_the_tables_have_every_option_and_a_sample_agrees() -> None:
     has_posix = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
@@ -53,6 +54,7 @@ def test_the_tables_have_every_option_and_a_sample_agrees() -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.needs("7zz", "setfacl", "unshare", "zip", "zstd")
 @needs_oracle
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can mount")
@@ -62,6 +64,7 @@ def test_a_sample_in_drawn_surroundings_agrees() -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @needs_oracle
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
 @pytest.mark.parametrize("module", WRITERS)

@@ -34,6 +34,7 @@ def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pair]:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @needs_oracle
 @pytest.mark.parametrize("batch", seeds(range(4), fresh=4))
 def test_random_projects_agree_or_differ_as_documented(pair: Pair, batch: int) -> None:
@@ -45,6 +46,7 @@ def test_random_projects_agree_or_differ_as_documented(pair: Pair, batch: int) -
 
 
 @pytest.mark.parity
+@pytest.mark.gate_cases("0", "1")
 @needs_oracle
 @pytest.mark.parametrize("seed", seeds(range(12), fresh=20))
 def test_a_block_that_loops_or_retries_equals_its_includes(pair: Pair, seed: int) -> None:
@@ -64,6 +66,7 @@ def test_a_block_that_loops_or_retries_equals_its_includes(pair: Pair, seed: int
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @needs_oracle
 @pytest.mark.parametrize("kind", MENDED)
 def test_kinds_that_once_differed_agree(pair: Pair, kind: str) -> None:
@@ -134,6 +137,7 @@ def test_what_counts_as_a_difference(left: str, right: str, kind: str | None) ->
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @needs_oracle
 def test_an_unknown_handler_named_by_a_number_from_the_inventory_ends_the_run(pair: Pair) -> None:
     task = {"debug": {}, "changed_when": True, "notify": "H{{ n }}"}

@@ -36,6 +36,7 @@ def test_only_the_module_case_that_differs_is_reported(releases, tmp_path):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_run_an_apply_and_the_next_plan_are_compared(releases):
     tasks = [
         {"file": {"path": "{{ playbook_dir }}/out", "state": "directory"}},

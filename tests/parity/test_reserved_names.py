@@ -16,7 +16,7 @@ from pyplay.base.source.reserved import RESERVED
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = [pytest.mark.parity, needs_oracle]
+pytestmark = [pytest.mark.parity, needs_oracle, pytest.mark.full]
 
 CORE = re.compile(
     r"reserved (?:name '(?P<name>\w+)'|tagnames in tags: \[(?P<tags>.*?)\]).*\nOrigin: (?P<place><|[^\n:]*:\d+)"

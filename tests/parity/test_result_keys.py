@@ -139,6 +139,7 @@ def documented(text: str) -> dict[str, Any]:
     return {name: shape(record) for name, record in records.items()}
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("kind", "output"),
     [*((kind, "open") for kind in KINDS), *((kind, "no_log") for kind in ("command", "directory", "debug"))],

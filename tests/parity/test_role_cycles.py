@@ -39,6 +39,7 @@ def test_a_role_may_import_its_other_files(tmp_path: Path) -> None:
     assert not differences(core, ours)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "files",
     [

@@ -70,6 +70,7 @@ def files(directory: Path) -> dict[str, tuple[int, bytes]]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("files")
 @pytest.mark.parametrize("name", CHOSEN)
 def test_a_case_is_the_same_with_and_without_look_ahead(name: str, variables: str, tmp_path: Path) -> None:
     (tmp_path / "a").mkdir()

@@ -23,6 +23,7 @@ PLAYS = [
 ]
 
 
+@pytest.mark.full_cases("-t m2", "--skip-tags mine")
 @pytest.mark.parametrize(
     "arguments", ["-t mine", "-t m2", "-t of_file,mine_task", "--skip-tags mine", "-t other -e t=other"]
 )

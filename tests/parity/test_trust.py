@@ -60,6 +60,7 @@ def probes() -> list[dict[str, Any]]:
     return [{**task, "register": "done", "ignore_errors": True} for task in tasks]
 
 
+@pytest.mark.gate_cases("written")
 @pytest.mark.parametrize(
     ("names", "trusted"),
     [

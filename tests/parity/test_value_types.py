@@ -12,7 +12,7 @@ from pyplay.base.source.vault import VaultSecret, encrypt
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = [pytest.mark.parity, needs_oracle]
+pytestmark = [pytest.mark.parity, needs_oracle, pytest.mark.full]
 
 KEY_LOOPS = [
     ("with_dict", "{}", "item.key"),

@@ -88,6 +88,9 @@ def answer(request):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "list-False", "merge-False", "merge-True", "selector-False", "selector-True", "template of a generator-False"
+)
 @pytest.mark.parametrize("is_go", [False, True])
 @pytest.mark.parametrize("kind", EXAMPLES)
 def test_a_converted_example_gives_the_applications_of_argo_cd(site, kind, is_go):

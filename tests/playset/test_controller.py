@@ -73,6 +73,7 @@ def test_an_external_order_applies_at_once_and_to_one_playset(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_memory_is_flat_over_many_reconciles(site):
     site.define(numbered(1, 2), self_heal=True)
     blocks = []

@@ -56,6 +56,7 @@ def settle(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_host_is_handed_over_before_its_old_application_is_destroyed(site):
     site.write({"app/site.yml": playbook(site, "{{ inventory_hostname }}", "{{ inventory_hostname }}-{{ name }}")})
     site.write({"hosts.ini": INVENTORY.replace("h[1:2]", "h1")})
@@ -79,6 +80,7 @@ def test_a_host_is_handed_over_before_its_old_application_is_destroyed(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_host_moves_there_and_back(site):
     site.write({"app/site.yml": playbook(site, "{{ inventory_hostname }}")})
     site.define(REGIONS, template=BY_REGION)
@@ -114,6 +116,7 @@ def test_dropping_every_application_removes_none(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_rollback_names_what_it_leaves_and_prunes_it_on_request(site):
     site.define(numbered(1))
     for names in (["a"], ["a", "b"]):
@@ -216,6 +219,7 @@ def test_a_requested_application_needs_no_step(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_sync_app_asks_the_running_controller(site):
     site.write({"app/site.yml": playbook(site, "a")})
     site.define(numbered(1))

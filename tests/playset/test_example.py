@@ -11,6 +11,7 @@ DEMO = Path(__file__).parents[2] / "examples/playset/demo.sh"
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_bad_revision_stops_at_the_canary_and_is_rolled_back(tmp_path):
     environ = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "PYTHON": sys.executable}
     done = subprocess.run([DEMO, tmp_path / "demo"], env=environ, capture_output=True, text=True, check=False)

@@ -25,6 +25,7 @@ PLAYBOOK = """
 pytestmark = [
     pytest.mark.lab,
     pytest.mark.skipif(not LAB or not FLEET.exists(), reason="needs `lab fleet 60`"),
+    pytest.mark.full,
 ]
 
 

@@ -208,6 +208,7 @@ def with_a_hole(value):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("null")
 @pytest.mark.parametrize("odd", ODD_VALUES, ids=lambda text: text[:20])
 def test_no_value_in_any_place_gives_a_traceback(site, odd):
     site.write({"answer": '{"output": {"parameters": []}}', "playset.yml": EVERY_KEY})

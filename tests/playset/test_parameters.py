@@ -55,6 +55,7 @@ def test_the_ways_out_end_the_warning(site, capfd, keys):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_vars_are_passed_and_they_see_parameters_of_any_name(site):
     content = "{{ [name, stage, nested, n | default(0), port, url] | to_json }}"
     site.commit({

@@ -9,6 +9,7 @@ from pyplay.playset.errors import PlaysetError
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_repositories_branches_and_pull_requests(site):
     with real_servers.gitea() as gitea:
         gitea.call("POST", "/orgs", {"username": "acme"})

@@ -70,6 +70,7 @@ def test_a_busy_application_is_renamed_later(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_resources_follow_a_rename_and_are_listed_before_they_are_destroyed(site, monkeypatch):
     task = f"{{copy: {{dest: '{site.root}/file{{{{ n }}}}', content: x}}}}"
     site.write({"app/site.yml": f"[{{hosts: all, gather_facts: false, tasks: [{task}]}}]"})
@@ -92,6 +93,7 @@ def test_resources_follow_a_rename_and_are_listed_before_they_are_destroyed(site
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_plan_sees_no_conflict_with_an_application_that_it_destroys_first(site):
     site.write(
         {"app/site.yml": f"[{{hosts: all, gather_facts: false, tasks: [copy: {{dest: {site.root}/f, content: x}}]}}]"}

@@ -40,6 +40,7 @@ def files():
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_bad_revision_is_degraded_and_rolled_back(site):
     site.commit(
         {"site.yml": playbook(COPY % "good {{ text }} {{ late }} {{ n + 1 }}"), "c.yml": "{n: 1, text: '{{ 6 * 7 }}'}"}
@@ -65,6 +66,7 @@ def test_a_bad_revision_is_degraded_and_rolled_back(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_ledger_has_only_the_ignored_files_that_an_apply_has_read(site):
     site.write({"app/site.yml": playbook(COPY % '{{ lookup("file", "read.key") }}'), ".gitignore": "*.key"})
     site.write({"app/read.key": "first", "app/unread.key": "canary"})
@@ -88,6 +90,7 @@ def test_the_ledger_has_only_the_ignored_files_that_an_apply_has_read(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_second_project_cannot_use_a_playset_of_the_same_name(site):
     other = type(site)(site.root / "other")
     for project, number in ((site, 1), (other, 2)):
@@ -105,6 +108,7 @@ def test_a_second_project_cannot_use_a_playset_of_the_same_name(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_two_applications_cannot_manage_one_resource(site):
     site.write({"app/site.yml": playbook(COPY.replace("{{ n }}", "") % "{{ late }}-{{ n }}")})
     define(site, numbered(1, 2), {"hosts": "h1"})
@@ -113,6 +117,7 @@ def test_two_applications_cannot_manage_one_resource(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_killed_controller_continues_after_its_children_have_ended(site):
     os.mkfifo("gate")
     wait = "{shell: 'cd {{ out }}; echo begin {{ n }} >> trace; if [ {{ n }} = 2 -a -p gate ]; then cat gate; rm gate; fi; echo end >> trace'}"
@@ -132,6 +137,7 @@ def test_a_killed_controller_continues_after_its_children_have_ended(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_controller_takes_orders_heals_rereads_and_prunes(site):
     site.write({"app/site.yml": playbook(COPY % "text")})
     define(site, numbered(1), self_heal=True, strategy={"rolling": [{"match": {}, "pause": True}]})
@@ -156,6 +162,7 @@ def test_the_controller_takes_orders_heals_rereads_and_prunes(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_plan_adopt_and_requirements(site):
     site.commit({"tasks/main.yml": f"[{COPY % 'role'}]", "meta/main.yml": "{}"})
     site.write(
@@ -178,6 +185,7 @@ def test_plan_adopt_and_requirements(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_pruning_resources_and_cascading(site):
     site.write(
         {"app/site.yml": playbook(COPY % "text", "{name: Old, copy: {dest: '{{ out }}/file{{ n }}old', content: old}}")}
@@ -200,6 +208,7 @@ def test_pruning_resources_and_cascading(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_each_failure_has_its_reason(site):
     site.write(
         {"hosts.ini": INVENTORY.replace("size=3", "ansible_connection=ssh ansible_host=127.0.0.1 ansible_port=1")}
@@ -219,6 +228,7 @@ def test_each_failure_has_its_reason(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_vars_see_parameters_of_their_own_name_and_the_playbook_keeps_its_vars(site):
     variables = {
         "port": "{{ port + 1 }}",
@@ -237,6 +247,7 @@ def test_vars_see_parameters_of_their_own_name_and_the_playbook_keeps_its_vars(s
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_windows_orders_retries_and_notifications(site):
     site.write({"app/site.yml": playbook("{command: 'test {{ n }} = 2'}"), "token": "s3cret"})
     with answering(lambda _: (200, {}, {})) as (url, requests):
@@ -281,6 +292,7 @@ def test_a_sync_that_takes_too_long_is_ended(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_refresh_interval_and_cascade_on_postgresql(site):
     site.commit({"site.yml": playbook("{command: 'true'}", COPY % "one")})
     define(site, numbered(1, 2), {"playbook": {"repo": "repo", "path": "site.yml"}}, self_heal=True)
@@ -304,6 +316,7 @@ def test_refresh_interval_and_cascade_on_postgresql(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_resources_on_a_host_that_left_the_inventory_are_not_called_removed(site):
     site.write({"app/site.yml": playbook(COPY % "text")})
     define(site, numbered(3), preserve_on_deletion=False)

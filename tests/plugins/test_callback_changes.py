@@ -70,6 +70,7 @@ def test_a_callback_sets_variables_and_priorities(pyplay) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_ara_record_writes_to_the_recorded_playbook(pyplay) -> None:
     spec = importlib.util.find_spec("ara") or pytest.skip("ara[server] is not installed")
     plugins = Path(next(iter(spec.submodule_search_locations)), "plugins")
@@ -149,6 +150,7 @@ def test_the_tags_of_a_callback_select_tasks(pyplay, plugin, option, expected) -
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.parametrize(("plugin", "option", "expected"), TAGGINGS.values(), ids=TAGGINGS)
 def test_they_select_the_same_in_core(pyplay, plugin, option, expected) -> None:
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set")

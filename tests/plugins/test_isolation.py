@@ -122,6 +122,7 @@ def first_results(done) -> dict:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("much at once-action")
 @pytest.mark.parametrize("kind", PLUGINS)
 @pytest.mark.parametrize("deed", [
     pytest.param("; ".join(list(SURVIVED.values())[:-1]), id="much at once"),
@@ -134,6 +135,7 @@ def test_other_hosts_are_not_affected(pyplay: CommandLine, kind: str, deed: str)
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("raises-action")
 @pytest.mark.parametrize("kind", PLUGINS)
 @pytest.mark.parametrize(("deed", "text"), [
     pytest.param(*row, id=name) for name, row in FATAL.items()

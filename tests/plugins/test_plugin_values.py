@@ -34,6 +34,7 @@ def messages(done):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_variables_are_dicts_for_every_kind_of_plugin(pyplay):
     pyplay.write(
         {

@@ -32,6 +32,9 @@ def program(name: str) -> str:
     return shutil.which(name) or pytest.skip(f"{name} is not installed")
 
 
+@pytest.mark.gate_cases(
+    "community.general.counter_enabled-TASK 2/", "community.general.timestamp-*** stamp", "ansible.posix.debug-MSG:"
+)
 @pytest.mark.parametrize(("name", "text"), [
     ("community.general.counter_enabled", "TASK 2/"), ("community.general.diy", "diy: Say hello"),
     ("community.general.selective", "STATS"), ("community.general.tasks_only", "TASK [Say hello]"),
@@ -118,6 +121,7 @@ def cache_server(name: str, root: Path):
             server.kill()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("name", ["yaml", "redis", "memcached"])
 def test_facts_are_shared_with_core(pyplay, name: str) -> None:
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set")

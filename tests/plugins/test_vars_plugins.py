@@ -29,6 +29,7 @@ class VarsModule(BaseVarsPlugin):
 """
 
 
+@pytest.mark.full_cases("True")
 @pytest.mark.parametrize("core", [False, pytest.param(True, marks=pytest.mark.parity)])
 def test_vars_plugins_have_their_precedence(pyplay, *, core: bool) -> None:
     for source in ORDER:

@@ -61,6 +61,7 @@ def described(events: list[dict]) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_runner_gets_the_events_of_core(tmp_path: Path) -> None:
     code, events = run_all(tmp_path)
     assert described(events) == EXPECTED.read_text().splitlines()
@@ -99,6 +100,7 @@ def run_all(root: Path, programs: str = "") -> tuple[int, list[dict]]:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 def test_the_expected_events_are_those_of_core(tmp_path: Path) -> None:
     code, events = run_all(tmp_path, os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set"))
     (tmp_path / EXPECTED.name).write_text("\n".join(described(events)) + "\n")  # to copy when the playbooks change
@@ -115,6 +117,7 @@ def test_runner_runs_an_ad_hoc_command(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_ara_records_a_run(pyplay) -> None:
     spec = importlib.util.find_spec("ara") or pytest.skip("ara[server] is not installed")
     plugins = Path(next(iter(spec.submodule_search_locations)), "plugins/callback")

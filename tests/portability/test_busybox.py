@@ -52,5 +52,6 @@ def test_everyday_tasks_converge_with_busybox(project):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_demo_over_ssh(project):
     assert "The second run changed nothing on 1 hosts" in with_busybox(project, DEMO, "--dir", "demo", "--hosts", "1")

@@ -50,11 +50,13 @@ def on_a_mac(project: Path, *arguments: str | Path) -> str:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_demo_runs_plans_and_applies(project):
     assert "The second run changed nothing on 1 hosts" in on_a_mac(project, DEMO, "--dir", "demo", "--hosts", "1")
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_everyday_tasks_run_on_the_mac_itself(project):
     run = ("-m", "pyplay", "-i", "localhost,", "-c", "local", "-e", f"top={project} system=Darwin", "everyday.yml")
     assert "could not be gathered" not in on_a_mac(project, *run)

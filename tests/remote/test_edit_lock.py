@@ -35,6 +35,7 @@ EDITS = {
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("run")
 @pytest.mark.parametrize("command", [(), ("apply", "--auto-approve")], ids=["run", "apply"])
 def test_hosts_that_delegate_to_one_file_lose_no_edit(pyplay, command):
     edits = {name: EDITS[name] for name in ("lineinfile", "cron")} if command else EDITS
@@ -52,6 +53,7 @@ def test_hosts_that_delegate_to_one_file_lose_no_edit(pyplay, command):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_delegated_edits_of_a_declared_module_are_each_recorded_and_undone(pyplay):
     file = pyplay.root / "list"
     site = f"""

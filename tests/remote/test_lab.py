@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from pathlib import Path
 
-pytestmark = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="no lab")]
+pytestmark = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="no lab"), pytest.mark.full]
 
 PYTHONS = lab_exec("h1", "ls -d /opt/pythons/3.*/bin/python3.* | grep -v config | grep -v gdb").split() if LAB else []
 

@@ -373,6 +373,7 @@ def outcome(root: Path, seed: int, *, share: bool) -> list[Any]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("0")
 @pytest.mark.parametrize("seed", range(2))
 def test_shared_or_forked_the_outcome_is_the_same(tmp_path: Path, seed: int) -> None:
     assert outcome(tmp_path / "root", seed, share=True) == outcome(tmp_path / "root", seed, share=False)

@@ -28,6 +28,7 @@ def statuses(items: list[dict], *, check: bool) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @given(st.dictionaries(NAMES, st.sampled_from(["nothing", "edit", "add", "link"]), min_size=1))
 def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
     with tempfile.TemporaryDirectory() as scratch:

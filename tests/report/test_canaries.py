@@ -159,6 +159,7 @@ def projects():
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(("numbers", "last"), list(projects()))
 def test_no_part_of_a_canary_is_shown_or_stored(pyplay, numbers, last):
     examples = [Example(seed) for seed in numbers]
@@ -223,6 +224,7 @@ RUNS = {
 }
 
 
+@pytest.mark.gate_cases("7")
 @pytest.mark.parametrize("seed", seeds(range(8), 24))
 def test_no_canary_is_shown_that_a_command_or_a_plain_run_has_written(pyplay, seed):
     dice, run = random.Random(seed), list(RUNS)[seed % len(RUNS)]

@@ -76,6 +76,7 @@ def parts_of(text):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds(range(len(PLACES)), fresh=10))
 def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seed):
     dice = random.Random(seed)
@@ -137,6 +138,7 @@ INNER_USES = """
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_tasks_of_a_block_do_not_show_an_item_from_a_hidden_result(pyplay):
     dice = random.Random(0)
     words = ["".join(dice.choices(string.ascii_lowercase, k=20)) for _ in range(7)]
@@ -183,6 +185,7 @@ GENERATED = """
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("actionable-0", "actionable-1", "actionable-2", "actionable-3", "yaml-4")
 @pytest.mark.parametrize("verbosity", range(5))
 @pytest.mark.parametrize("reporter", sorted(STDOUT_REPORTERS))
 def test_every_generated_task_passes_every_reporter(pyplay, reporter, verbosity):

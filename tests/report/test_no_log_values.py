@@ -83,6 +83,7 @@ LOAD = {"include_vars": "join.yml"}
 FROM_FILE = "{{ lookup('file', 'token') }}"
 
 
+@pytest.mark.gate_cases("include_vars")
 @pytest.mark.parametrize(
     ("task", "variables", "use"),
     [
@@ -117,6 +118,7 @@ def test_of_the_facts_of_setup_only_those_that_users_provide_are_masked(pyplay):
     assert f"+{platform.release()} ********" in output(pyplay, "plan", "site.yml")
 
 
+@pytest.mark.gate_cases("db1.example.com-no_log")
 @pytest.mark.parametrize("source", ["no_log", "vault"])
 @pytest.mark.parametrize("value", ["db1.example.com", "example.com", "databases", "Settings", "batches", "false"])
 def test_names_and_the_structure_of_json_are_not_masked(pyplay, source, value):
@@ -136,6 +138,7 @@ def test_names_and_the_structure_of_json_are_not_masked(pyplay, source, value):
     assert "Write the Settings" in output(pyplay, "runs", "changes", "--host", "db1.example.com")
 
 
+@pytest.mark.gate_cases("task0-False")
 @pytest.mark.parametrize(
     ("task", "is_restored"),
     [
@@ -177,6 +180,7 @@ def test_the_value_may_name_a_host_or_a_connection_option(pyplay):
     assert "failed=1" not in output(pyplay, "site.yml")
 
 
+@pytest.mark.gate_cases("True")
 @pytest.mark.parametrize("through_fact", [False, True])
 def test_a_preview_with_present_values_masks_the_value_and_its_digest(pyplay, through_fact):
     line = {"path": "{{ playbook_dir }}/env", "line": "KEY={{ token.stdout }}", "create": True}
@@ -190,6 +194,7 @@ def test_a_preview_with_present_values_masks_the_value_and_its_digest(pyplay, th
     assert "+KEY=********" in shown
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("ledger", ["apply", "never"])
 def test_no_output_has_a_plain_digest_of_a_secret_line(pyplay, ledger):
     path = "{{ playbook_dir }}/{{ inventory_hostname }}.env"

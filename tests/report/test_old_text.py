@@ -154,6 +154,7 @@ def test_a_deleted_secret_is_hidden_if_the_ledger_knows_that_the_file_had_one(py
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_apply_without_changes_records_that_a_value_has_become_secret(pyplay):
     write(pyplay, "template: {src: env.j2, dest: ./new}")
     for marks in (("", ""), ("| register_secret", ""), ("| register_secret",) * 2):
@@ -165,6 +166,7 @@ def test_an_apply_without_changes_records_that_a_value_has_become_secret(pyplay)
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_old_value_of_a_secret_attribute_is_hidden(pyplay):
     link = 'file: {{path: link, state: link, force: true, follow: false, src: "{}"}}'.format
     (pyplay.root / "link").symlink_to("sesame-old")
@@ -210,6 +212,7 @@ def test_any_file_counts_if_the_ledger_cannot_be_read(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_revealed_text_is_not_stored(pyplay):
     write(pyplay, ROTATE)
     words = "site.yml", "-e", "word=sesame-new"

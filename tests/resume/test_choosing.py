@@ -92,6 +92,7 @@ def test_check_shows_the_places_and_touches_nothing(site):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("linear")
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_limit_keeps_the_other_hosts_for_later(site, strategy):
     first = play(say("one", notify="restart", register="out"), gate(), say("two-{{ out.rc }}"), strategy=strategy)

@@ -21,6 +21,7 @@ from waiting import shell_wait, wait_until
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("linear")
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_a_failed_host_goes_on_with_its_variables_and_handlers(site, strategy):
     site.write(say("in-{{ item }}"), gate(when="item == 2"), say("{{ out.stdout }}-{{ mine }}"), name="inner.yml")
@@ -371,6 +372,7 @@ def test_an_interrupted_run_goes_on(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_pending_handlers_survive_a_kill_and_run_only_on_request(site):
     commands = ["touch conf", f"touch waiting; {shell_wait('go')}"]
     files = "{{ 'conf' if item == commands[0] else 'go' }}"
@@ -507,6 +509,7 @@ _CASES = {"plays": _PLAYS, "failing": st.integers(0, 20), "broken": st.sets(st.s
 
 
 @pytest.mark.long
+@pytest.mark.full
 @settings(max_examples=3 + len(fresh_seeds(30)))
 @example(plays=[(0, ["plain", "once", "register"])], failing=2, broken={"b"})
 @given(**_CASES)

@@ -10,6 +10,7 @@ PLAIN, APPLY = (*RUN, "--run-pending-handlers"), ("apply", "--auto-approve", *RU
 CONFIGURE = {"copy": {"dest": "{{ playbook_dir }}/conf", "content": "{{ release | d(1) }}"}, "notify": "restart"}
 
 
+@pytest.mark.gate_cases("run first-apply")
 @pytest.mark.parametrize("ledger", ["apply", "never"])
 @pytest.mark.parametrize(("first", "second"), [(PLAIN, APPLY), (APPLY, PLAIN)], ids=["run first", "apply first"])
 def test_a_pending_handler_runs_once_whoever_comes_next(site, first, second, ledger):
@@ -94,6 +95,7 @@ def test_a_handler_of_another_play_does_not_stand_in_for_a_pending_one(site):
     assert (site.log(), "pending" in status(site)) == ({"a": ["first", "x", "second"]}, False)
 
 
+@pytest.mark.gate_cases("a-a-run", "a--run")
 @pytest.mark.parametrize("command", [PLAIN, APPLY], ids=["run", "apply"])
 @pytest.mark.parametrize(("before", "after"), [("a", "a"), ("a", ""), ("", "b")])
 def test_a_pending_handler_runs_in_its_own_play(site, command, before, after):

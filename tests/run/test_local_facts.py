@@ -34,6 +34,9 @@ GATHERED = "[{'db': 5433}, {'db': 5433}, {'db': 5433}, False]"
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "by default-pyplay", "by default-compat", "without injection-pyplay", "without injection-compat"
+)
 @pytest.mark.parametrize(
     ("command", "compat"),
     [

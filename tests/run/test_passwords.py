@@ -87,6 +87,7 @@ def test_asking_and_a_file_exclude_each_other(files: CommandLine, words: list[st
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("words0-prompts0", "words3-prompts3", "words6-prompts6")
 @pytest.mark.parametrize(
     ("words", "prompts"),
     [

@@ -100,6 +100,7 @@ def lines_of_tracking(pyplay, command, handlers):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("command", [("apply", "--auto-approve"), ("--run-pending-handlers",)])
 def test_the_cost_of_pending_handlers_is_linear(pyplay, command):
     counts = [lines_of_tracking(pyplay, command, handlers) for handlers in (10, 20, 30)]

@@ -186,12 +186,21 @@ def shown_by(command: Sequence[str], case: Case, project: CommandLine) -> str:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "vars_files of a later play",
+    "vars_files within a free play",
+    "vars_files of a later batch",
+    "vars_files of each host",
+    "host_vars before and after the first task of their host",
+    "scripts, modules and sources",
+)
 @pytest.mark.parametrize("name", CASES)
 def test_a_run_uses_this_content(name: str, pyplay: CommandLine) -> None:
     assert shown_by(PYPLAY, CASES[name], pyplay) == CASES[name].shown
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif(not (ORACLE and OLD_ORACLE), reason="PYPLAY_ORACLE and PYPLAY_OLD_ORACLE name no directories")
 @pytest.mark.parametrize("name", CASES)
 def test_ansible_core_uses_the_same_content(name: str, pyplay: CommandLine) -> None:

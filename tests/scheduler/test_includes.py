@@ -40,6 +40,7 @@ def test_hosts_with_the_same_file_share_its_tasks(stage: Any, include_call: Any)
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_host_whose_includes_add_up_to_too_many_fails_alone(stage: Any, include_call: Any) -> None:
     stage.write("x.yml", list)
     names = [f"inc{number}" for number in range(MAX_INCLUDES // MAX_ITEMS)]

@@ -126,6 +126,7 @@ class _Silent:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("10-1000")
 @pytest.mark.parametrize(("hosts", "tasks"), [(2000, 20), (10, 1000)])
 def test_a_host_task_costs_the_controller_little(stage: Any, hosts: int, tasks: int) -> None:
     stage.kept = _Silent()

@@ -187,6 +187,7 @@ def test_tags_select_and_list_the_tasks_in_the_block(pyplay, run):
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("lists1-linear", "lists1-graph", "lists2-linear", "lists2-free")
 @pytest.mark.parametrize("strategy", STRATEGIES)
 @pytest.mark.parametrize("lists", [("yz", "xyz"), ("xyz", "zyx"), ("xyx", "yxxy")])
 def test_each_host_keeps_the_order_of_its_items(pyplay, run, lists, strategy):

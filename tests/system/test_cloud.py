@@ -25,7 +25,11 @@ if TYPE_CHECKING:
 ROOT = Path(__file__).parents[2]
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS is not set")]
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS is not set"),
+    pytest.mark.full,
+]
 
 PLAYBOOK = """
 - name: Make the machines

@@ -110,6 +110,7 @@ def test_every_change_by_hand_is_found_and_nothing_else(lab: Any) -> None:
     assert drift.code == 2
 
 
+@pytest.mark.full
 def test_a_check_without_the_inventory_is_incomplete(lab: Any, tmp_path) -> None:
     site = f"""
         - {{hosts: all, gather_facts: false, tasks: [file: {{path: /tmp, state: directory}}]}}

@@ -6,7 +6,7 @@ import shlex
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 
 HOST = "h3"
 SITE = """

@@ -2,7 +2,7 @@
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 BASTION, INNER = "h1", "h2"
 PLAY = "- {hosts: all, gather_facts: false, tasks: [raw: 'true']}"
 ROUTES = {

@@ -23,7 +23,11 @@ HOST = "h1"
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEiLVIzMFrGHk4RCLtyzC2QmG6RZ5TzUpDaBkFjz7qZB a@b"
 UNIT = "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n"
 
-pytestmark = [pytest.mark.lab, pytest.mark.skipif(not os.environ.get("PYPLAY_LAB"), reason="PYPLAY_LAB names no lab")]
+pytestmark = [
+    pytest.mark.lab,
+    pytest.mark.skipif(not os.environ.get("PYPLAY_LAB"), reason="PYPLAY_LAB names no lab"),
+    pytest.mark.full,
+]
 
 MADE: dict[str, tuple[list[dict[str, Any]], list[dict[str, Any]], str]] = {
     "group": (

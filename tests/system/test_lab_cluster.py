@@ -14,7 +14,7 @@ import pytest
 from clusters import EXAMPLES, cluster_with
 from waiting import PATIENCE, wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 SERVER, CONTROLLER = "198.19.255.1", "198.19.255.2"
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")]
+pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards"), pytest.mark.full]
 HOST = "h3"
 WARNING = "does not read /etc/sysctl.conf at boot"
 

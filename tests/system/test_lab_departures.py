@@ -13,7 +13,11 @@ if TYPE_CHECKING:
 HOST = "h1"
 UNDO = "umount /mnt/m9; pkill -u t9; userdel -r t9; groupdel g9; rm -rf /mnt/m9 /root/fstab9 /home/t9*"
 
-pytestmark = [pytest.mark.lab, pytest.mark.skipif(not os.environ.get("PYPLAY_LAB"), reason="PYPLAY_LAB names no lab")]
+pytestmark = [
+    pytest.mark.lab,
+    pytest.mark.skipif(not os.environ.get("PYPLAY_LAB"), reason="PYPLAY_LAB names no lab"),
+    pytest.mark.full,
+]
 
 AS_ROOT = """
 - hosts: all

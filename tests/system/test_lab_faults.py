@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 VICTIM, OTHER = "h3", "h1"
 SIZE = 100 << 20
 RELAY = """

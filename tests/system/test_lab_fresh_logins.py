@@ -83,6 +83,7 @@ def site(lab, h3_is_reset_afterwards):
     return Site(lab)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("connection", ["ssh", "openssh"])
 @pytest.mark.parametrize("accident", ACCIDENTS)
 def test_an_undo_brings_the_login_back(lab, site, accident, connection):
@@ -113,6 +114,7 @@ def test_a_lockout_fails_the_apply_and_stands_in_the_status_until_a_run_gets_in(
     assert [(row["state"], row["locked_out"]) for row in site.status()] == [("ok", None)]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("connection", ["ssh", "openssh"])
 def test_only_a_changed_host_gets_one_more_login(site, connection):
     def logins(content, *words):
@@ -125,6 +127,7 @@ def test_only_a_changed_host_gets_one_more_login(site, connection):
     assert (logins("b", *APPLY), logins("b", *APPLY), logins("c", "site.yml")) == (unguarded + 1, unguarded, 1)
 
 
+@pytest.mark.full
 def test_no_further_batch_starts(lab, site):
     address = lab.address(HOST)
     site.inventory = lab.inventory(hosts=HOST, extra=f"[ungrouped]\nsecond ansible_host={address} ansible_user=root")
@@ -166,6 +169,7 @@ ROLLOUTS = {  # the plays, the options, whether the rollout stops, and whether t
 }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("rollout", ROLLOUTS)
 def test_only_the_lockout_of_a_rolling_play_stops_the_apply(lab, site, rollout):
     plays, options, stops, is_marked = ROLLOUTS[rollout]
@@ -206,6 +210,7 @@ HARMLESS = {
 }  # fmt: skip
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("change", HARMLESS)
 def test_no_false_alarm(lab, site, change):
     lab.exec(HOST, "cp -r ~deploy/.ssh /root/")
@@ -213,6 +218,7 @@ def test_no_false_alarm(lab, site, change):
     assert "locked" not in site.run(*APPLY, *UNDOING)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("serial", [0, 1])
 def test_a_later_play_may_move_on_to_another_user(lab, site, serial):
     site.inventory = lab.inventory(hosts=HOST, extra="[ungrouped]\nsecond ansible_connection=local")
@@ -226,6 +232,7 @@ def test_a_later_play_may_move_on_to_another_user(lab, site, serial):
     assert "locked" not in site.run(*APPLY, *UNDOING)
 
 
+@pytest.mark.full
 def test_a_bootstrap_whose_new_user_has_no_sudo_is_taken_back_as_root(lab, site):
     site.inventory = lab.inventory("root", hosts=HOST)
     site.write([*CLOSE_ROOT[:2], CLOSE_ROOT[3], *MOVE, {"name": "Later", "file": {"path": "/new", "state": "touch"}}])
@@ -238,6 +245,7 @@ def test_a_bootstrap_whose_new_user_has_no_sudo_is_taken_back_as_root(lab, site)
     assert site.gets_in()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("later", [[], [{"user": {"name": "other"}}]])
 def test_a_wrong_password_is_sent_once(lab, site, later):
     site.inventory = lab.inventory("ops", hosts=HOST, extra="ansible_become_password=ops-pass")
@@ -246,6 +254,7 @@ def test_a_wrong_password_is_sent_once(lab, site, later):
     assert lab.exec(HOST, "journalctl --sync; journalctl -t sudo | grep -c 'authentication failure'") == "1\n"
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("setting", ["DenyUsers deploy", "NoSuchOption yes"])
 def test_a_restart_that_is_a_task_is_repeated(lab, site, setting):
     write = {"copy": sshd(setting)["copy"], "register": "conf"}
@@ -257,6 +266,7 @@ def test_a_restart_that_is_a_task_is_repeated(lab, site, setting):
     assert lab.exec(HOST, "cat /etc/count").split() == ["x"]
 
 
+@pytest.mark.full
 def test_drift_reads_as_the_new_user_what_a_bootstrap_has_made_as_root(lab, site):
     site.write(AS_ROOT | {"tasks": CLOSE_ROOT, "become": False})
     site.run(*APPLY, *INTENDED)
@@ -266,6 +276,7 @@ def test_drift_reads_as_the_new_user_what_a_bootstrap_has_made_as_root(lab, site
     assert "/etc/sudoers.d/new" in site.run("drift", code=2)
 
 
+@pytest.mark.full
 def test_an_undo_says_that_the_host_of_a_secret_resource_is_unreachable(lab, site):
     site.write([{"lineinfile": {"path": "/etc/motd", "line": "canary"}, "no_log": True}])
     site.run(*APPLY)
@@ -275,6 +286,7 @@ def test_an_undo_says_that_the_host_of_a_secret_resource_is_unreachable(lab, sit
     assert "canary" not in said
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("command", [False, True])
 def test_the_warning_offers_an_undo_only_if_the_plan_knows_one(site, command):
     expire = {"name": "Expire", "command": "chage -E 1 deploy"}
@@ -284,6 +296,7 @@ def test_the_warning_offers_an_undo_only_if_the_plan_knows_one(site, command):
     assert ("--on-lockout undo" in said, "cannot fully roll back 'Expire'" in said) == (not command, command)
 
 
+@pytest.mark.full
 def test_what_an_undo_cannot_mend_is_said(site):
     site.write([{"name": "Expire", "command": "chage -E 1 deploy"}])
     said = site.run(*APPLY, *UNDOING, code=2)
@@ -291,6 +304,7 @@ def test_what_an_undo_cannot_mend_is_said(site):
     assert site.status()[0]["locked_out"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("setting", ["DenyUsers deploy", "Port 2222"])
 def test_a_closed_connection_is_said(site, setting):
     site.write([sshd(setting), {"meta": "flush_handlers"}, {"meta": "reset_connection"}])
@@ -299,6 +313,7 @@ def test_a_closed_connection_is_said(site, setting):
     assert "the last change was 'Restart sshd'" in said
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("command", [(*APPLY, "--prune"), ("destroy", "site.yml", "--auto-approve")])
 def test_a_removal_that_ends_the_login_is_taken_back(lab, site, command):
     lab.exec(HOST, "echo AllowUsers root deploy >/etc/ssh/sshd_config.d/99.conf; useradd -m new")
@@ -310,6 +325,7 @@ def test_a_removal_that_ends_the_login_is_taken_back(lab, site, command):
     assert site.gets_in()
 
 
+@pytest.mark.full
 def test_a_destroy_does_not_offer_to_stop_sshd_and_warns_if_it_is_told_to(site):
     site.write([{"service": {"name": "ssh", "state": "started"}}])
     site.run(*APPLY)
@@ -318,6 +334,7 @@ def test_a_destroy_does_not_offer_to_stop_sshd_and_warns_if_it_is_told_to(site):
     assert "may be required to log in or use sudo" in said
 
 
+@pytest.mark.full
 def test_an_undo_that_ends_the_login_says_so(lab, site):
     lab.exec(HOST, "useradd -m new")
     site.write(CLOSE_ROOT[1:3])
@@ -333,6 +350,7 @@ UNDO = ("undo", "last", "--auto-approve")
 DESTROY = ("destroy", "site.yml", "--auto-approve")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("connection", ["ssh", "openssh"])
 @pytest.mark.parametrize(
     "command",
@@ -356,6 +374,7 @@ def test_the_handlers_of_removals_run_although_sshd_refuses_logins_until_then(si
     assert [row["pending_handlers"] for row in site.status()] == [[]]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("playbook", [None, "- broken: ["])
 def test_a_destroy_runs_no_handler_while_the_login_works(lab, site, playbook):
     site.write([sshd("MaxAuthTries 5")])
@@ -366,6 +385,7 @@ def test_a_destroy_runs_no_handler_while_the_login_works(lab, site, playbook):
     assert [row["states"] for row in site.status()] == [["reverted"]]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("playbook", [None, "- broken: ["])
 def test_an_undo_leaves_handlers_pending_while_the_login_works(lab, site, playbook):
     site.write([sshd("MaxAuthTries 5")])
@@ -377,6 +397,7 @@ def test_an_undo_leaves_handlers_pending_while_the_login_works(lab, site, playbo
     assert "Ran the handler" not in said
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("options", [(), ("--run-handlers",)])
 def test_the_undo_of_a_bootstrap_opens_the_login_of_root_again(lab, site, options):
     lab.exec(HOST, "useradd -m new")
@@ -388,6 +409,7 @@ def test_the_undo_of_a_bootstrap_opens_the_login_of_root_again(lab, site, option
     assert site.gets_in()
 
 
+@pytest.mark.full
 def test_on_a_terminal_the_user_decides(lab, site):
     site.write([DENY])
     words = lab.command_line("apply", "site.yml", "-i", site.inventory)
@@ -403,6 +425,7 @@ def test_on_a_terminal_the_user_decides(lab, site):
     assert site.gets_in()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("connection", ["ssh", "openssh"])
 def test_it_works_through_a_jump_host(lab, site, connection):
     key = f"IdentityFile {lab.state}/id_ed25519\n UserKnownHostsFile {lab.state}/known_hosts\n User deploy"
@@ -416,6 +439,7 @@ def test_it_works_through_a_jump_host(lab, site, connection):
     assert MENDED in said
 
 
+@pytest.mark.full
 def test_it_works_on_a_cluster(lab, site):
     site.write([DENY])
     with cluster_with(lab.directory, w1="default") as cluster:
@@ -423,6 +447,7 @@ def test_it_works_on_a_cluster(lab, site):
     assert site.gets_in()
 
 
+@pytest.mark.full
 def test_a_delegate_is_mended_and_the_host_keeps_its_changes(lab, site):
     site.write({"hosts": "localhost", "become": False, "tasks": [
         {"copy": {"dest": "{{ playbook_dir }}/kept", "content": "x"}}, NO_SUDO | {"become": True, "delegate_to": HOST},
@@ -432,6 +457,7 @@ def test_a_delegate_is_mended_and_the_host_keeps_its_changes(lab, site):
     assert (lab.directory / "kept").exists()
 
 
+@pytest.mark.full
 def test_a_saved_plan_that_ends_in_an_error_is_taken_back(site):
     late = {"include_tasks": "{{ lookup('pipe', 'echo late.yml') }}", "when": "now.rc == 0"}
     site.lab.write("late.yml", "[{command: 'true', notify: Nobody}]")
@@ -443,6 +469,7 @@ def test_a_saved_plan_that_ends_in_an_error_is_taken_back(site):
     assert site.gets_in()
 
 
+@pytest.mark.full
 def test_a_host_that_is_cut_off_is_named_with_its_last_change(lab, site):
     site.write(
         [{"name": "Unplug", "shell": "systemctl stop ssh; systemd-run sh -c 'sleep 2; ip address flush scope global'"}]
@@ -452,6 +479,7 @@ def test_a_host_that_is_cut_off_is_named_with_its_last_change(lab, site):
     assert "the last change was 'Unplug'" in said
 
 
+@pytest.mark.full
 def test_a_protected_resource_does_not_stop_the_undo(lab, site):
     site.write([{"copy": {"dest": "/etc/precious", "content": "x"}, "lifecycle": {"prevent_destroy": True}}, DENY])
     said = site.run(*APPLY, *UNDOING, code=2)
@@ -460,6 +488,7 @@ def test_a_protected_resource_does_not_stop_the_undo(lab, site):
     assert lab.exec(HOST, "cat /etc/precious") == "x"
 
 
+@pytest.mark.full
 def test_a_last_play_on_the_controller_hides_no_lockout(lab, site):
     report = {"copy": {"dest": "{{ playbook_dir }}/report", "content": "x"}}
     site.write([DENY], {"become": False, "vars": {"ansible_connection": "local"}, "tasks": [report]})
@@ -467,6 +496,7 @@ def test_a_last_play_on_the_controller_hides_no_lockout(lab, site):
     assert site.gets_in()
 
 
+@pytest.mark.full
 @needs_new
 def test_a_host_that_is_handed_over_is_named_once(lab, site):
     site.inventory = lab.inventory(hosts=HOST, extra=f"pyplay_ansible={NEW}/ansible-playbook")
@@ -474,6 +504,7 @@ def test_a_host_that_is_handed_over_is_named_once(lab, site):
     assert site.run(*APPLY).count(f"Not tested with a new login: {HOST} ") == 1
 
 
+@pytest.mark.full
 def test_the_end_of_input_starts_no_further_batch(lab, site):
     site.inventory = lab.inventory(hosts=HOST, extra="[ungrouped]\nsecond ansible_connection=local")
     site.write({"serial": 1, "order": "sorted", "tasks": [DENY | {"when": "ansible_connection != 'local'"}]})

@@ -7,7 +7,7 @@ import re
 import pytest
 from cores import OLD, needs_old, needs_python_2
 
-pytestmark = [pytest.mark.lab, needs_old, needs_python_2]
+pytestmark = [pytest.mark.lab, needs_old, needs_python_2, pytest.mark.full]
 PLAY = """
 - hosts: all
   gather_subset: min

@@ -263,6 +263,7 @@ def is_possible(row: Row) -> bool:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.parametrize("row", [row for row in MATRIX if is_possible(row)], ids=lambda row: row.what.replace("`", ""))
 def test_a_row_of_the_matrix(lab, row: Row) -> None:
     user = "odd" if row.shell else row.user
@@ -289,6 +290,7 @@ def test_a_row_of_the_matrix(lab, row: Row) -> None:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.parametrize("kind", ["ssh", "openssh"])
 def test_ten_connections_to_a_server_that_takes_two_at_a_time(lab, kind: str) -> None:
     hosts = "\n".join(
@@ -303,6 +305,7 @@ def test_ten_connections_to_a_server_that_takes_two_at_a_time(lab, kind: str) ->
 
 
 @pytest.mark.lab
+@pytest.mark.full
 def test_many_keys_in_an_agent(lab) -> None:
     """The named key is tried first. Without one the server disconnects, and the error says how to fix that."""
     started = subprocess.run(["ssh-agent", "-s"], capture_output=True, text=True, check=True).stdout
@@ -357,6 +360,7 @@ BETWEEN_USERS = """
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.parametrize("kind", ["ssh", "openssh"])
 def test_become_from_one_unprivileged_user_to_another(lab, kind: str) -> None:
     """By block, by variables and by facts; homes are closed to each other."""
@@ -374,6 +378,7 @@ LONG = "- hosts: all\n  gather_facts: false\n  tasks:\n  - command: sleep 8\n  -
 
 
 @pytest.mark.lab
+@pytest.mark.full
 def test_a_long_task_survives_a_short_outage(lab) -> None:
     where = inventory(lab, "deploy", key_file(lab, "id_ed25519"), "", {})
     process = lab.start("-i", where, str(lab.write("site.yml", LONG)), quiet=False)
@@ -388,6 +393,7 @@ def test_a_long_task_survives_a_short_outage(lab) -> None:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.parametrize("kind", ["ssh", "openssh"])
 def test_a_dead_connection_is_noticed_as_soon_as_keepalives_allow(lab, kind: str) -> None:
     words = "-o ServerAliveInterval=1 -o ServerAliveCountMax=2"
@@ -424,6 +430,7 @@ def _lines(words: Mapping[str, str]) -> str:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.parametrize("kind", ["ssh", "openssh"])
 def test_a_password_is_seen_in_no_process_and_no_output(lab, kind: str) -> None:
     ops, root = (f"pw{secrets.token_hex(8)}" for _ in range(2))

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from seeds import seeds
 
-pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")]
+pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards"), pytest.mark.full]
 
 HOST = "h3"
 SITE = """

@@ -6,6 +6,7 @@ import pytest
 
 
 @pytest.mark.lab
+@pytest.mark.full
 def test_lines_come_from_a_host_under_become_and_in_their_turn(lab):
     run = lab.play(
         """

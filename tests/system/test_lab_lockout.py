@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 HOST = "h3"
 AS_ADMIN, WARNING = "-eansible_user=admin", f"Warning: this may lock you out of {HOST}."
 APPLY, DESTROY = ("apply", "site.yml", "--auto-approve"), ("destroy", "site.yml", "--auto-approve")

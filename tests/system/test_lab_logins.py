@@ -39,6 +39,7 @@ def knowing(lab, known: Path) -> str:
     return str(inventory)
 
 
+@pytest.mark.full
 def test_sudo_without_a_password_becomes_each_user(lab) -> None:
     run = lab.play(WHO)
     assert '"msg": "deploy root plain"' in run.out, run.out + run.err
@@ -50,11 +51,13 @@ def test_login_and_sudo_with_passwords(lab) -> None:
     assert '"msg": "ops root plain"' in run.out, run.out + run.err
 
 
+@pytest.mark.full
 def test_passwords_from_prompts(lab) -> None:
     run = lab.play(WHO, "-k", "-K", inventory=lab.inventory("ops", key=False), stdin="ops-pass\nops-pass\n")
     assert '"msg": "ops root plain"' in run.out, run.out + run.err
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("extra", "code", "state"),
     [
@@ -73,6 +76,7 @@ def test_a_wrong_password_fails_and_says_so(lab, extra: str, code: int, state: s
     assert "ops-pass" not in run.out + run.err
 
 
+@pytest.mark.full
 def test_a_key_that_only_the_agent_has(lab) -> None:
     started = subprocess.run(["ssh-agent", "-s"], capture_output=True, text=True, check=True).stdout
     agent = dict(re.findall(r"(SSH_\w+)=([^;]+);", started))
@@ -120,6 +124,7 @@ def test_a_changed_host_key_is_refused_with_the_hint(lab) -> None:
     assert "ssh-keygen -R" in run.out + run.err
 
 
+@pytest.mark.full
 def test_an_unknown_host_key_is_refused_with_the_hint(lab) -> None:
     known = lab.write("known_hosts", "")
     inventory = knowing(lab, known)
@@ -128,6 +133,7 @@ def test_an_unknown_host_key_is_refused_with_the_hint(lab) -> None:
     assert "ssh-keyscan" in run.out + run.err
 
 
+@pytest.mark.full
 def test_connection_variables_change_in_mid_play(lab) -> None:
     run = lab.play("""
 - hosts: h1
@@ -146,6 +152,7 @@ def test_connection_variables_change_in_mid_play(lab) -> None:
     assert '"msg": "deploy root plain"' in run.out, run.out + run.err
 
 
+@pytest.mark.full
 @pytest.mark.needs("rsync")
 def test_synchronize_needs_no_key_and_no_sshpass(lab):
     lab.write("tree/file", "sent")

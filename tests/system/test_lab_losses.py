@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 
 HOST = "h3"
 PREPARE = """set -e; cd /srv; git init -qb main repo; echo a >repo/a; git -C repo add a

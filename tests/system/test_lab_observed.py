@@ -7,7 +7,7 @@ import os
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 HOSTS = ("h1", "h2", "h3")
 SNAPSHOT = "cd /etc; find . -printf '%p %y %m %u %g %l\\n' | sort; find . -type f -exec sha1sum {} + | sort"
 

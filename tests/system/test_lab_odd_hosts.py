@@ -198,6 +198,7 @@ def outcome(lab):
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.parametrize("shape", SHAPES, ids=lambda shape: shape.name)
 def test_pyplay_on_a_shape(lab, arguments):
     run = lab.pyplay(*arguments, "-v")

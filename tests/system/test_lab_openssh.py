@@ -91,6 +91,7 @@ def sshd(lab, options: str) -> Iterator[None]:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.parametrize("row", MATRIX, ids=lambda row: f"{row.host or 'plain'} | {row.words or 'no words'}")
 def test_a_row_of_the_matrix(lab, row: Row) -> None:
     words, kind = ("", "openssh") if row.words.startswith("connection") else (row.words, "ssh")
@@ -106,6 +107,7 @@ def test_a_row_of_the_matrix(lab, row: Row) -> None:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 def test_passwords_for_login_and_sudo_through_ssh(lab) -> None:
     where = inventory(
         lab, port=22, user="ops", key=False, more="ansible_password=ops-pass\nansible_become_password=ops-pass"
@@ -117,6 +119,7 @@ def test_passwords_for_login_and_sudo_through_ssh(lab) -> None:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 def test_tasks_can_use_a_forwarded_port(lab) -> None:
     def greet() -> None:
         with server.accept()[0] as guest:
@@ -133,6 +136,7 @@ def test_tasks_can_use_a_forwarded_port(lab) -> None:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 def test_an_open_master_connection_works_without_a_key(lab) -> None:
     path = lab.directory / "master"
     known = ("-o", f"UserKnownHostsFile={lab.state}/known_hosts")
@@ -151,6 +155,7 @@ def test_an_open_master_connection_works_without_a_key(lab) -> None:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 def test_hosts_behind_a_bastion_share_its_connection(lab) -> None:
     key = f"IdentityFile {lab.state}/id_ed25519\n UserKnownHostsFile {lab.state}/known_hosts\n User deploy"
     lab.write("config", f"Host 198.18.0.12\n {key}\n ProxyJump bastion\nHost bastion\n HostName 198.18.0.11\n {key}\n")

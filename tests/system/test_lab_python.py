@@ -48,12 +48,14 @@ def python(lab, version: str) -> Iterator[str]:
         lab.exec("h1", f"rm -rf {top}; rmdir -p --ignore-fail-on-non-empty {top.parent}")
 
 
+@pytest.mark.full
 def test_raw_needs_no_python(lab) -> None:
     run = lab.play("- hosts: h1\n  gather_facts: false\n  tasks:\n    - raw: echo $((6 * 7))\n      register: r\n    - debug: {msg: 'got {{ r.stdout | trim }}'}\n",
                    "-e", "ansible_python_interpreter=/nowhere/python")  # fmt: skip
     assert '"msg": "got 42"' in run.out, run.out + run.err
 
 
+@pytest.mark.full
 def test_a_missing_interpreter_is_named(lab) -> None:
     run = lab.play(
         "- hosts: h1\n  gather_facts: false\n  tasks: [ping: ]\n", "-e", "ansible_python_interpreter=/nowhere/python"
@@ -62,6 +64,7 @@ def test_a_missing_interpreter_is_named(lab) -> None:
     assert "/nowhere/python" in run.out
 
 
+@pytest.mark.gate_cases("3.6")
 @pytest.mark.parametrize("version", VERSIONS)
 def test_modules_run_on_every_python(lab, version: str, python: str) -> None:
     shutil.copytree(LIBRARY, lab.directory / "library")

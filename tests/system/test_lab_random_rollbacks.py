@@ -37,6 +37,7 @@ def site(package, settings, users):
     return json.dumps([{"hosts": "all", "become": True, "gather_facts": False, "tasks": tasks, "handlers": handlers}])
 
 
+@pytest.mark.gate_cases("0")
 @pytest.mark.parametrize("seed", seeds(range(3), 20))
 def test_a_rollback_restores_the_version_of_a_package(lab, seed):
     def call(*words, code=0):

@@ -95,6 +95,7 @@ def test_an_undo_names_each_service_that_it_leaves_different(lab, seed):
     assert all(f"systemctl stop {name}" in preview for name in without_unit), undone.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("last_state", "code", "loaded"), [("stopped", 0, "old"), ("started", 2, "new")])
 def test_a_service_that_was_stopped_for_an_edit_gets_its_old_file_or_is_named(lab, last_state, code, loaded):
     script = f"echo '{UNIT}' >/etc/systemd/system/drawn0.service; echo old >/etc/drawn0.conf; systemctl start drawn0"
@@ -112,6 +113,7 @@ def test_a_service_that_was_stopped_for_an_edit_gets_its_old_file_or_is_named(la
     assert (f"Not undone on {HOST}: the task 'Last'." in undone.out) == bool(code)
 
 
+@pytest.mark.full
 def test_a_service_that_runs_without_its_unit_is_owed_until_it_has_stopped(lab):
     def apply(*tasks):
         lab.write("site.yml", json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
@@ -131,6 +133,7 @@ def test_a_service_that_runs_without_its_unit_is_owed_until_it_has_stopped(lab):
     assert apply() == []
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("is_started_by_task", "code"), [(True, 0), (False, 2)])
 def test_the_undo_of_a_first_deployment_gives_up_the_restart_of_its_service(lab, is_started_by_task, code):
     lab.exec(HOST, "touch /etc/drawn0.conf", check=True)
@@ -162,6 +165,7 @@ def draw_packages(rng):
     return tasks
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds([0, 80002, 5130003], fresh=10))
 def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed):
     def apply(tasks, *words, code=0):

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 STORY = Path(__file__).parents[1] / "state/removal/story"
 REACHING = ("ansible_host", "ansible_user", "ansible_ssh_private_key_file", "ansible_ssh_common_args")
 TREES = "find /etc /srv /home /usr/bin /usr/lib/systemd/system /var/spool ! -name '*-' ! -name ld.so.cache"

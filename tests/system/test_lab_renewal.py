@@ -96,6 +96,7 @@ def test_each_change_reaches_the_next_task(lab) -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE"), reason="PYPLAY_ORACLE names no ansible-core")
 def test_tasks_see_the_same_changes_as_under_ansible(lab) -> None:
     ours = changes_seen(lab, lab.command_line())
@@ -105,6 +106,7 @@ def test_tasks_see_the_same_changes_as_under_ansible(lab) -> None:
         comparison.agrees()
 
 
+@pytest.mark.full
 def test_a_runner_stays_while_its_login_is_the_same(lab) -> None:
     lab("reset", "h1")
     lab.exec("h1", BASHRC("export STAMP=$$; ls ~/.bashrc | cat >/dev/null; touch ~/.seen; (sleep 9 >\\&- 2>\\&- \\&)"))
@@ -121,6 +123,7 @@ def test_a_runner_stays_while_its_login_is_the_same(lab) -> None:
     assert done.code == 0, done.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("ssh_args", ["-o ControlMaster=no", "-o ForwardAgent=no", ""])
 def test_without_shared_connections_a_task_sees_what_a_new_login_would(lab, ssh_args) -> None:
     lab("reset", "h1")
@@ -142,11 +145,13 @@ def test_without_shared_connections_a_task_sees_what_a_new_login_would(lab, ssh_
     assert done.code == 0, done.out
 
 
+@pytest.mark.full
 def test_raw_finds_no_process_by_its_own_line(lab) -> None:
     done = lab.pyplay("adhoc", "-i", lab.inventory(), "h1", "-m", "raw", "-a", "pgrep -af no-such-daemon")
     assert ("rc=1" in done.out, "pgrep" in done.out) == (True, False), done.out
 
 
+@pytest.mark.full
 def test_a_profile_is_not_run_for_tasks_that_cannot_see_it(lab) -> None:
     lab("reset", "h1")
     lab.exec("h1", "cd /srv; install -d -o deploy w; echo 'echo >>/srv/w/starts; cat /srv/w/mask || echo 22' >/opt/m")

@@ -8,7 +8,7 @@ import secrets
 import pytest
 from waiting import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 SITE = """
 - hosts: all
   gather_facts: false

@@ -9,7 +9,7 @@ from contextlib import closing, contextmanager
 import pytest
 from waiting import wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")]
+pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards"), pytest.mark.full]
 
 HOSTS = ("h1", "h2", "h3")
 BALANCER = "h3"

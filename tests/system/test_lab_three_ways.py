@@ -10,7 +10,7 @@ import pytest
 from cores import NEW, needs_new
 from hosts import IS_DEBIAN_13
 
-pytestmark = [pytest.mark.lab, needs_new]
+pytestmark = [pytest.mark.lab, needs_new, pytest.mark.full]
 
 CORE, REGULAR, APPLY = HOSTS = ("h1", "h2", "h3")
 STATUS = re.compile(r"^TASK \[(.*?)\].*\n(?:(?!TASK ).*\n)*?(ok|changed|fatal|skipping): \[", re.MULTILINE)

@@ -7,7 +7,7 @@ import signal
 import pytest
 from waiting import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.full]
 OURS = "ps -eo pid,args | grep -E 'python.*-I|ANSIBLE_MODULE|sleep 98[0-9]' | grep -v grep || true"
 
 

@@ -152,6 +152,7 @@ RELYING = """
 """
 
 
+@pytest.mark.full
 def test_a_resource_that_other_tasks_rely_on_is_removed_only_with_them(lab: Any) -> None:
     def apply(tasks: str, code: int = 0) -> str:
         lab.write("tasks.yml", tasks)
@@ -204,6 +205,7 @@ MIXED = """
 """
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
 def test_tasks_of_several_users_are_undone(lab: Any, command: str) -> None:
     lab("reset", HOST)
@@ -234,6 +236,7 @@ SERVED = """
 """
 
 
+@pytest.mark.full
 def test_an_undo_goes_on_after_a_failure_and_names_the_restart(lab: Any) -> None:
     lab("reset", HOST)
     inventory = ("-i", lab.inventory(hosts=HOST))
@@ -250,6 +253,7 @@ def test_an_undo_goes_on_after_a_failure_and_names_the_restart(lab: Any) -> None
     assert "served.service" in lab.pyplay("drift", *inventory).out
 
 
+@pytest.mark.full
 def test_an_undo_does_not_claim_to_restore_what_a_command_has_set(lab: Any) -> None:
     lab("reset", HOST)
     words = ("--auto-approve", "-i", lab.inventory(hosts=HOST))
@@ -261,6 +265,7 @@ def test_an_undo_does_not_claim_to_restore_what_a_command_has_set(lab: Any) -> N
     assert ("shell: /bin/sh -> /bin/bash" in shown, "password_expire_max" in shown) == (True, False)
 
 
+@pytest.mark.full
 def test_an_undo_restores_a_service_after_its_unit_and_a_mount_after_its_content(lab: Any) -> None:
     lab("reset", HOST)
     unit = "/etc/systemd/system/old.service"

@@ -12,7 +12,7 @@ import pytest
 from hosts import IS_DEBIAN_13
 from seeds import seeds
 
-pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")]
+pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards"), pytest.mark.full]
 HOST = "h3"
 PACKAGES = ("jq", "hello", "curl", "cowsay", "nginx-light", "tree")
 INSTALLED = "dpkg-query -W -f '${db:Status-Status} ${Package}\\n' | sed -n 's/^installed //p'"

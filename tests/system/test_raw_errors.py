@@ -29,6 +29,7 @@ PLAYBOOK = """
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("ssh-plain")
 @pytest.mark.parametrize("words", [[], ["--become"]], ids=["plain", "become"])
 @pytest.mark.parametrize("connection", ["ssh", "local"])
 def test_nothing_of_standard_error_is_lost(tmp_path: Path, connection: str, words: list[str]) -> None:

@@ -84,6 +84,7 @@ def test_a_plugins_option_is_set_by_variables_then_by_the_last_of_its_settings(t
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
 def test_the_stored_catalogue_matches_the_current_ansible_core(tmp_path: Path) -> None:
     current = {row["name"]: row for row in describe_oracle(os.environ["PYPLAY_ORACLE"], tmp_path)}

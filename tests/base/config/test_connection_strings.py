@@ -31,6 +31,7 @@ def test_paths_and_urls_stay(text):
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("password='sesame")
 @pytest.mark.parametrize("text", ["password='sesame", "password=open sesame", "pasword=sesame"])
 def test_a_malformed_string_is_refused_without_its_password(pyplay, text):
     pytest.importorskip("psycopg")

@@ -178,6 +178,7 @@ def test_a_deprecated_spelling_is_accepted_with_a_warning(row: Row, text_of: Cal
 
 @with_core
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.parametrize(
     "row", [row for row in ROWS if row.code not in REMOVED], ids=lambda row: f"{row.code} {row.ours}"
 )
@@ -192,6 +193,7 @@ def outside(case: Run, commands: dict[str, list[str]], directory: Path) -> list[
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("callback 'oneline'", "callback 'tree'")
 @pytest.mark.parametrize("case", RUNS, ids=lambda case: f"{case.code} {case.ours[0]}")
 def test_a_deprecated_spelling_outside_of_tasks_is_accepted_with_a_warning(case: Run, tmp_path: Path) -> None:
     told = outside(case, OURS, tmp_path)
@@ -200,6 +202,7 @@ def test_a_deprecated_spelling_outside_of_tasks_is_accepted_with_a_warning(case:
 
 @with_core
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.parametrize("case", RUNS, ids=lambda case: f"{case.code} {case.ours[0]}")
 def test_core_warns_outside_of_tasks_too(case: Run, tmp_path: Path) -> None:
     told = outside(case, THEIRS, tmp_path)
@@ -211,6 +214,7 @@ def test_every_row_has_a_case() -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_settings_silence_deprecation_warnings(tmp_path: Path) -> None:
     command = [*OURS["playbook"], "site.yml"]
     told = run(command, tmp_path, FILES, ANSIBLE_DEPRECATION_WARNINGS="0")

@@ -139,6 +139,7 @@ def read_by_name() -> set[tuple[str, str]]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_reads_by_computed_names_are_known() -> None:
     calls, _ = scanned()
     unseen = {place for place, word in calls if not isinstance(word, (ast.Constant, ast.JoinedStr))}

@@ -57,6 +57,7 @@ def read_until(terminal: int, word: bytes) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("bash", "zsh")
 @pytest.mark.parametrize(
     ("shell", "rows"),
     [pytest.param(shell, ROWS[:1] + ROWS[5:6], id=shell) for shell in SHELLS]

@@ -33,6 +33,7 @@ def test_only_changed_settings_are_shown_with_their_source(pyplay: CommandLine) 
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("yaml")
 @pytest.mark.parametrize("form", ["json", "yaml"])
 def test_machine_readable_formats(pyplay: CommandLine, form: str) -> None:
     del pyplay.environ["ANSIBLE_PYTHON_INTERPRETER"]

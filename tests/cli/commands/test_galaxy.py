@@ -51,6 +51,7 @@ def theirs(project: Project) -> Words:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_collections_are_installed_listed_and_verified(project: Project, ours: Words) -> None:
     said = ours("collection", "install", "acme.app")
     assert re.search(r"^acme.app:1.0.0 was installed successfully$", said, re.MULTILINE)
@@ -64,6 +65,7 @@ def test_collections_are_installed_listed_and_verified(project: Project, ours: W
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_verify_compares_with_the_server(project: Project, ours: Words) -> None:
     ours("collection", "install", "acme.base")
     directory = project.root / COLLECTIONS / "acme/base"
@@ -97,6 +99,7 @@ def test_commands_that_contact_no_server_say_so(group: click.Group, names: list[
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_roles_are_installed_listed_and_removed(ours: Words) -> None:
     assert "- acme.web (1.0) was installed successfully\n" in ours("install", "acme.web")
     assert "- acme.web, 1.0\n" in ours("role", "list")
@@ -107,6 +110,7 @@ def test_roles_are_installed_listed_and_removed(ours: Words) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("words0-installed0", "words1-installed1")
 @pytest.mark.parametrize(
     ("words", "installed"),
     [
@@ -134,6 +138,7 @@ def test_downloaded_collections_can_be_installed(project: Project, ours: Words) 
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_errors_are_ignored_on_request(ours: Words) -> None:
     ours("role", "install", "acme.nothing", "acme.web", code=1)
     assert "acme.nothing was not installed" in ours("role", "install", "-i", "acme.nothing", "acme.web")
@@ -149,6 +154,7 @@ def test_unsupported_commands_are_reported_in_one_line(ours: Words, words: str) 
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("words1")
 @pytest.mark.parametrize("words", [["collection", "init", "acme.app"], ["role", "init", "web"], ["init", "web"]])
 def test_new_roles_and_collections_pass_a_syntax_check_and_can_be_built(
     project: Project, ours: Words, words: list[str]
@@ -167,6 +173,7 @@ def test_new_roles_and_collections_pass_a_syntax_check_and_can_be_built(
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.parametrize(
     "words",
     [

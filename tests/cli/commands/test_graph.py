@@ -44,6 +44,7 @@ def made(site: CommandLine) -> set[str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_plan_is_drawn_and_its_apply_walks_the_graph(site: CommandLine) -> None:
     assert (done := site("plan", *SITE, "-o", "x.plan")).code == 0, done
     (graph,) = json.loads(site("graph", "--plan", "x.plan", "--format", "json").out)["graphs"]

@@ -25,6 +25,7 @@ def run(cwd, home, *words):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_printed_command_runs_the_project_inside_its_directory(tmp_path):
     home = tmp_path / "home"
     home.mkdir()

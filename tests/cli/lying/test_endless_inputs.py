@@ -75,6 +75,7 @@ def test_a_limit_from_a_pipe_is_refused_rather_than_lost(pyplay: CommandLine) ->
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("include_vars: {dir: tree/0}")
 @pytest.mark.parametrize("task", ["include_vars: {dir: tree/0}", "copy: {src: tree/0, dest: out}"])
 def test_a_tree_that_links_make_almost_endless_is_not_walked_to_its_end(pyplay: CommandLine, task: str) -> None:
     for level in range(3):

@@ -126,6 +126,7 @@ def share(pyplay: CommandLine, mode: int, root_sets: str) -> Path:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("0644-destroy site.yml")
 @pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
 @pytest.mark.parametrize("root_sets", ["0644", "0600"])
 def test_a_file_that_root_and_its_owner_manage_is_restored(pyplay: CommandLine, command: str, root_sets: str) -> None:

@@ -55,6 +55,7 @@ def test_a_limit_that_is_set_counts_output_once(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_default_takes_a_file_of_100_megabytes(pyplay: CommandLine) -> None:
     pyplay.write({"big": "x" * 100_000_000})
     done = pyplay.play("- {slurp: {src: big}, register: r}\n- assert: {that: r.content | length == 133333336}")
@@ -83,6 +84,7 @@ def test_the_output_of_rsync_counts_too(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_endless_output_through_a_connection_plugin_fails_the_task(pyplay: CommandLine) -> None:
     pyplay.write({"connection_plugins/mine.py": "from ansible.plugins.connection.local import Connection\n"})
     task = {"raw": f"{{{{ 'cat /dev/zero' if {EVIL} else 'true' }}}}", "connection": "mine", "timeout": 60}
@@ -102,6 +104,7 @@ def test_quotes_in_output_do_not_count_as_values() -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("when", "failed_when")
 @pytest.mark.parametrize(
     "task",
     [

@@ -46,6 +46,7 @@ def test_a_long_original_survives_many_changes(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("other.yml-destroy site.yml")
 @pytest.mark.parametrize(
     ("stack", "words"),
     [("other.yml", "destroy site.yml"), ("other.yml", "undo last"), ("site.yml", "destroy site.yml --limit localhost")],

@@ -178,6 +178,7 @@ def test_a_host_records_nothing_for_another_machine(site: Site) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_machine_that_does_not_prove_to_be_the_recorded_one_gets_nothing_from_the_ledger(site: Site) -> None:
     site.tasks("""
     - copy: {dest: ~/kept, content: new}
@@ -219,6 +220,7 @@ def test_a_rebuilt_host_is_recorded_in_full_by_its_first_run(site: Site) -> None
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_saved_plan_and_its_routine_actions_belong_to_one_machine(site: Site) -> None:
     site.tasks("    - {name: Deploy, command: echo wombat}")
     site.pyplay.write({"other.yml": (site.pyplay.root / "site.yml").read_text()})
@@ -235,6 +237,7 @@ def test_a_saved_plan_and_its_routine_actions_belong_to_one_machine(site: Site) 
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_rebuilt_host_is_not_ok_for_a_playbook_that_has_not_run_on_it(site: Site) -> None:
     site.tasks("    - file: {path: /etc, state: directory}")
     site.pyplay.write({"other.yml": (site.pyplay.root / "site.yml").read_text()})
@@ -269,6 +272,7 @@ def test_an_unchanged_delegate_is_not_taken_for_a_former_name(site: Site) -> Non
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("None-_resources")
 @pytest.mark.parametrize("key", ["_resources", "_machine"])
 @pytest.mark.parametrize(
     "value",
@@ -290,6 +294,7 @@ def test_a_malformed_answer_to_a_recorded_call_harms_no_other_host(site: Site, k
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("seed", range(6))
 def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: int) -> None:
     site.tasks("""
@@ -310,6 +315,7 @@ def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: i
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_what_a_host_said_stays_data_in_plans_and_destroy_actions(site: Site) -> None:
     site.tasks("""
     - {command: "true", register: said, check_mode: false, changed_when: false}
@@ -378,6 +384,7 @@ def readdress_demo2(site: Site) -> str:
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("a later run")
 @pytest.mark.parametrize("known_from", ["nowhere", "this run", "a later run"])
 def test_what_an_impostor_reported_is_not_undone_on_the_real_machine(site: Site, known_from: str) -> None:
     victim = site.pyplay.root / "victim"
@@ -407,6 +414,7 @@ CONNECTIONS = ["ssh", "openssh"]
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("True-site.yml")
 @pytest.mark.parametrize("command", ["site.yml", "apply site.yml --auto-approve"])
 @pytest.mark.parametrize("is_first", [True, False])
 def test_the_right_machine_id_and_quoted_key_prove_nothing(site: Site, command: str, *, is_first: bool) -> None:
@@ -442,6 +450,7 @@ def test_another_machine_gets_no_arguments_for_an_endpoint(site: Site) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_shared_resource_is_replaced_through_the_machine_that_recorded_it(site: Site) -> None:
     site.pyplay.write({"resources.yml": REMOVABLE_QUEUE})
     site.tasks("  - {id: q, queue: {name: '{{ n }}', server: mq, password: 'of_{{ inventory_hostname }}'}}")
@@ -453,6 +462,7 @@ def test_a_shared_resource_is_replaced_through_the_machine_that_recorded_it(site
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_another_machine_gets_no_action_of_a_delegate(site: Site) -> None:
     action = "{events: [before_destroy], actions: [{command: echo numbat, delegate_to: demo2}]}"
     site.tasks(f"  - {{copy: {{dest: ~/acting, content: a}}, lifecycle: {{action_trigger: [{action}]}}}}")
@@ -585,6 +595,7 @@ def known_by_id(site: Site) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("own: {name: planted}-True", "own: {name: planted}-False")
 @pytest.mark.parametrize("honest", [True, False])
 @pytest.mark.parametrize("task", ["own: {name: planted}", "async_status: {jid: old, _async_dir: '{{ playbook_dir }}'}"])
 def test_every_kind_of_report_needs_the_machine_id(site: Site, task: str, *, honest: bool) -> None:
@@ -600,6 +611,7 @@ def test_every_kind_of_report_needs_the_machine_id(site: Site, task: str, *, hon
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("planned")
 @pytest.mark.parametrize("name", ["planned", "un{{ ran.stdout }}"])
 def test_a_machine_that_withholds_its_id_gets_no_intents(site: Site, name: str) -> None:
     known_by_id(site)
@@ -633,6 +645,7 @@ def share_a_queue(site: Site) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("by", ["destroy", "a saved plan"])
 def test_a_destroy_action_runs_on_its_own_host_if_the_resource_is_shared(site: Site, by: str) -> None:
     share_a_queue(site)
@@ -673,6 +686,7 @@ if isinstance(result.get("_resources"), list):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("apply site.yml --no-refresh --auto-approve-this plan")
 @pytest.mark.parametrize("known_from", ["this plan", "the ledger"])
 @pytest.mark.parametrize("command", ["apply site.yml --no-refresh --auto-approve", "ledger import site.yml"])
 def test_what_an_impostor_told_a_plan_is_not_the_real_machines_record(

@@ -67,6 +67,7 @@ def answers(pyplay: CommandLine, **result: object) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_name_from_a_host_ends_the_run_for_no_other_host(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"file": "broken", **{f"odd{number}": word for number, word in enumerate(ODD)}})
     uses = [

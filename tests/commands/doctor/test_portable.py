@@ -42,6 +42,7 @@ def test_connections_of_the_inventory_count(pyplay) -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE"), reason="PYPLAY_ORACLE names no ansible-core")
 @pytest.mark.parametrize("advice", CASES)
 def test_ansible_refuses_exactly_those(pyplay, advice) -> None:

@@ -87,6 +87,7 @@ def test_a_cause_has_findings_of_one_kind(pyplay, name: str) -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE"), reason="PYPLAY_ORACLE names no ansible-core")
 @pytest.mark.parametrize("name", PROJECTS)
 def test_ansible_core_runs_what_is_blocked_or_ready_and_nothing_else(pyplay, name: str) -> None:

@@ -189,6 +189,7 @@ def test_a_password_in_the_url_is_masked(origin):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_status_shows_a_pull_that_cannot_update_until_it_can(pyplay, origin):
     def after(*words):
         code = origin.pull(*words).code

@@ -21,6 +21,7 @@ from pyplay.base.source.vault import VaultSecret, encrypt
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_hosts_go_to_their_zones_and_two_runs_share_the_cluster(run, cluster):
     content = os.urandom(8).hex()
     meet = "touch {{ playbook_dir }}/{{ me }}; " + shell_wait("{{ playbook_dir }}/{{ other }}")
@@ -75,6 +76,11 @@ REFUSALS = {
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "no worker serves the zone 'north' of demo2",
+    "pyplay_zone belongs to a host",
+    "ansible_private_key, which would reach",
+)
 @pytest.mark.parametrize("message", REFUSALS)
 def test_what_cannot_work_is_refused_before_any_host_is_touched(run, message):
     files, tasks, keywords = REFUSALS[message]
@@ -86,6 +92,7 @@ def test_what_cannot_work_is_refused_before_any_host_is_touched(run, message):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_filter_reads_the_controllers_files_and_the_advice_for_a_host_key_works_there(run, tmp_path_factory):
     code = """
         import os
@@ -110,6 +117,7 @@ def test_a_filter_reads_the_controllers_files_and_the_advice_for_a_host_key_work
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("playbook", ["become.yml", "connections.yml"])
 def test_become_and_connection_plugins_run_on_the_controller(run, playbook):
     shutil.copytree(Path(__file__).parents[2] / "plugins/tasks/project", run.root, dirs_exist_ok=True)
@@ -122,6 +130,7 @@ def test_become_and_connection_plugins_run_on_the_controller(run, playbook):
 
 
 @pytest.mark.parity
+@pytest.mark.full
 def test_a_host_of_the_controllers_zone_is_handed_over_there(run):
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set")
     tasks = [{"shell": "echo $0 > {{ playbook_dir }}/{{ inventory_hostname }}"}]
@@ -168,6 +177,7 @@ def test_what_is_found_late_fails_its_task(run):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_controller_judges_host_keys_and_workers_may_differ_in_key_but_not_in_version(
     run, cluster, inventory, tmp_path_factory
 ):
@@ -194,6 +204,7 @@ def test_the_controller_judges_host_keys_and_workers_may_differ_in_key_but_not_i
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_workers_of_the_same_name_do_not_both_run_a_task(run, cluster, tmp_path_factory):
     start_worker(cluster, "namesake", tmp_path_factory.getbasetemp(), "--queues", "east", "--hostname", "w1@local")
     cluster.wait_for_workers()

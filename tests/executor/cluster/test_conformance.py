@@ -144,6 +144,7 @@ def run(request, pyplay, inventory):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_files_variables_plugins_and_the_controller(run):
     run.write(PROJECT)
     (run.root / "files/secret.txt").write_text(encrypt(b"open-the-door", VaultSecret("", b"sesame")))
@@ -195,6 +196,7 @@ def test_hostvars_follows_the_run_whichever_worker_has_the_host(run):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_hidden_items_keep_their_addresses_after_a_rekey(run):
     site = """
         - hosts: demo
@@ -214,6 +216,7 @@ def test_hidden_items_keep_their_addresses_after_a_rekey(run):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
     site = """
         - hosts: demo
@@ -238,6 +241,7 @@ def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("pool-cp next page.j2-0")
 @pytest.mark.parametrize(("command", "code"), [("cp next page.j2", 0), ("sh build.sh", 6)])
 def test_an_apply_reads_a_template_again_only_if_its_command_names_it(run, command, code):
     template = {"template": {"src": "page.j2", "dest": "{{ playbook_dir }}/page"}}
@@ -250,6 +254,7 @@ def test_an_apply_reads_a_template_again_only_if_its_command_names_it(run, comma
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("pool-2")
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL, signal.SIGTERM])
 @pytest.mark.needs("ps")
 def test_hosts_are_let_go_when_the_controller_is_stopped(run, number):
@@ -274,6 +279,7 @@ def test_hosts_are_let_go_when_the_controller_is_stopped(run, number):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("pool")
 def test_a_plan_builds_on_the_steps_of_other_workers_and_fetch_reports_what_it_cannot_write(run):
     site = """
         - hosts: demo

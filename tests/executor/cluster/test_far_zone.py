@@ -65,6 +65,7 @@ def copy(name):
     return {"name": name, "copy": {"content": name, "dest": "{{ home }}/" + name}}
 
 
+@pytest.mark.full
 def test_an_action_plugin_is_planned_and_applied_and_later_commands_take_that_way(run, pyplay, home):
     task = {"own": {"dest": "{{ home }}/made"}, "loop": ["item"], "vars": {"colour": "red"}}
     pyplay.write({"site.yml": play(task), "action_plugins/own.py": ACTION, "word": "word"})
@@ -78,6 +79,7 @@ def test_an_action_plugin_is_planned_and_applied_and_later_commands_take_that_wa
     assert not (home / "made").exists()
 
 
+@pytest.mark.full
 def test_resume_prune_and_destroy_take_the_way_of_the_run(run, pyplay, home):
     tasks = [copy("kept"), {"command": "test -e {{ home }}/go", "changed_when": False}, copy("pruned")]
     pyplay.write({"site.yml": play(*tasks)})
@@ -96,6 +98,7 @@ def test_resume_prune_and_destroy_take_the_way_of_the_run(run, pyplay, home):
     assert names_in(home) == ["go"]
 
 
+@pytest.mark.full
 def test_the_files_of_a_command_are_observed_and_restored_through_the_worker(run, pyplay, home):
     (home / "app.conf").write_text("port=80\n")
     pyplay.environ["PYPLAY_WATCHED_DIRECTORIES"] = str(home)
@@ -105,6 +108,7 @@ def test_the_files_of_a_command_are_observed_and_restored_through_the_worker(run
     assert (home / "app.conf").read_text() == "port=80\n"
 
 
+@pytest.mark.full
 def test_a_removal_notifies_its_handler_in_the_zone_of_a_host_whose_inventory_names_none(run, pyplay, far, home):
     handlers = [{"name": "tell", "shell": "echo x >> {{ home }}/told"}]
     pyplay.write({"site.yml": play(copy("file") | {"notify": "tell"}, handlers=handlers)})
@@ -115,6 +119,7 @@ def test_a_removal_notifies_its_handler_in_the_zone_of_a_host_whose_inventory_na
     assert {path.name: path.read_text() for path in home.iterdir()} == {"told": "x\nx\n"}
 
 
+@pytest.mark.full
 @pytest.mark.needs("rsync")
 def test_synchronize_goes_through_the_worker(run, pyplay, home):
     failing = {"synchronize": {"src": "tree/", "dest": "{{ home }}/no/such/place/"}, "register": "r"}
@@ -130,6 +135,7 @@ def test_synchronize_goes_through_the_worker(run, pyplay, home):
     assert (home / "a tree/large").read_bytes() == (pyplay.root / "back/large").read_bytes() == large
 
 
+@pytest.mark.full
 @pytest.mark.needs("rsync")
 def test_an_apply_sends_only_what_the_plan_of_a_synchronize_has_listed(run, pyplay, home):
     pyplay.write({"site.yml": play({"synchronize": {"src": "tree/", "dest": "{{ home }}/"}}), "tree/a": "planned"})

@@ -39,6 +39,7 @@ def test_a_redis_that_refuses_messages_is_named(run, tmp_path):
             client.config_set(setting, 0)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_a_broker_that_fills_up_is_blamed_and_not_the_worker(run, broker, tmp_path):
     run.write({"site.yml": play({"shell": f"touch {run.root}/waiting; {shell_wait(run.root / 'go')}"})})
@@ -59,6 +60,7 @@ def test_a_broker_that_fills_up_is_blamed_and_not_the_worker(run, broker, tmp_pa
             assert "silent" not in text
 
 
+@pytest.mark.full
 def test_a_second_worker_of_a_name_says_why_rabbitmq_refuses_it(rabbitmq, tmp_path):
     start_worker(rabbitmq, "namesake", tmp_path, "--hostname", "w1@local")
     has_exited = wait_until(rabbitmq.workers["namesake"].poll)
@@ -67,6 +69,7 @@ def test_a_second_worker_of_a_name_says_why_rabbitmq_refuses_it(rabbitmq, tmp_pa
     assert "a worker named w1@local is already running" in (rabbitmq.directory / "namesake.log").read_text()
 
 
+@pytest.mark.full
 def test_a_worker_outlives_a_cleaner_of_its_directories(run, cluster, tmp_path):
     top = Path(tempfile.mkdtemp(dir=cluster.directory))
     start_worker(cluster, "swept", tmp_path, "--queues", "south", PYPLAY_WORKER_FILES=str(top), TMPDIR=str(top))

@@ -50,6 +50,7 @@ def add_worker(cluster, tmp_path_factory):
         cluster.kill_worker("extra")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("loss", [signal.SIGKILL, signal.SIGSTOP])
 def test_the_hosts_of_a_lost_worker_are_unreachable_and_resume_asks(run, logged, add_worker, loss):
     worker = add_worker("south")
@@ -73,6 +74,7 @@ def test_the_hosts_of_a_lost_worker_are_unreachable_and_resume_asks(run, logged,
     assert (logged("demo1"), logged("demo2")) == (["first", "second", "second", "third"], ONCE)
 
 
+@pytest.mark.full
 def test_a_thawed_worker_does_not_start_the_task_that_waited_for_it(run, cluster, add_worker):
     worker = add_worker("south")
     wait = {"shell": shell_wait(run.root / "go"), "when": "inventory_hostname == 'demo2'"}
@@ -91,6 +93,7 @@ def test_a_thawed_worker_does_not_start_the_task_that_waited_for_it(run, cluster
     assert [path.name for path in run.root.glob("demo?")] == ["demo2"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("how", ["SIGTERM", "SIGINT", "shutdown"])
 def test_a_worker_that_is_stopped_finishes_its_runs_and_takes_no_other(run, cluster, logged, add_worker, how):
     worker, before = add_worker("south"), set(cluster.directory.glob("pyplay-worker-*"))
@@ -110,6 +113,7 @@ def test_a_worker_that_is_stopped_finishes_its_runs_and_takes_no_other(run, clus
     assert len(before - set(cluster.directory.glob("pyplay-worker-*"))) == 1
 
 
+@pytest.mark.full
 def test_idle_hosts_of_a_lost_worker_go_to_it_again_once_it_is_back(run, cluster, add_worker):
     add_worker("south")
     wait = {"shell": shell_wait(run.root / "go"), "when": "inventory_hostname == 'demo2'"}
@@ -127,6 +131,7 @@ def test_idle_hosts_of_a_lost_worker_go_to_it_again_once_it_is_back(run, cluster
     assert "extra is back" in after
 
 
+@pytest.mark.full
 def test_tasks_go_elsewhere_if_their_worker_went_before_it_got_any(run, cluster, add_worker):
     add_worker("west")
     wait = f"touch {run.root}/waiting; {shell_wait(run.root / 'go')}"
@@ -147,6 +152,7 @@ def test_tasks_go_elsewhere_if_their_worker_went_before_it_got_any(run, cluster,
     assert "on w2" in printed
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("broker", ["cluster", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_a_restart_of_the_broker_loses_and_repeats_nothing(run, logged, broker, request):
     cluster = request.getfixturevalue(broker)
@@ -161,6 +167,7 @@ def test_a_restart_of_the_broker_loses_and_repeats_nothing(run, logged, broker, 
     assert logged("demo1") == logged("demo2") == ONCE
 
 
+@pytest.mark.full
 def test_a_worker_that_is_stopped_without_its_broker_cleans_up(tmp_path):
     with cluster_with(tmp_path, alone="default") as cluster:
         worker, log = cluster.workers["alone"], cluster.directory / "alone.log"
@@ -209,6 +216,7 @@ def firewall(port, rate=math.inf):
                     each.shutdown(socket.SHUT_RDWR)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_connections_that_die_in_silence_lose_nothing(run, logged, broker, tmp_path):
     with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port) as (port, forget):
@@ -225,6 +233,7 @@ def test_connections_that_die_in_silence_lose_nothing(run, logged, broker, tmp_p
         assert logged("demo1") == logged("demo2") == ONCE
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_an_idle_worker_replaces_all_its_dead_connections(run, broker, tmp_path):
     with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port) as (port, forget):
@@ -253,6 +262,7 @@ def test_a_worker_lets_go_if_the_controller_falls_silent(run):
     assert "lost the worker w1@local" in printed
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_a_narrow_line_carries_files_both_ways_and_repeats_no_task(run, broker, tmp_path):
     tasks = [
@@ -271,6 +281,7 @@ def test_a_narrow_line_carries_files_both_ways_and_repeats_no_task(run, broker, 
     assert ((run.root / "back").read_bytes(), (run.root / "log").read_text()) == (large, "ran\n")
 
 
+@pytest.mark.full
 def test_a_second_interrupt_does_not_wait_for_a_frozen_worker(run, logged, add_worker):
     worker = add_worker("south")
     run.write(SOUTH)

@@ -11,6 +11,7 @@ from test_parity import CASES, command_lines, files, prepare, run, without
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("inventory_changes")
 @pytest.mark.parametrize("case", sorted(CASES.iterdir()), ids=lambda path: path.name)
 def test_a_case_gives_the_same_results(case, cluster, tmp_path):
     ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
@@ -24,6 +25,7 @@ def test_a_case_gives_the_same_results(case, cluster, tmp_path):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_workers_see_rewritten_variable_files_as_the_pool_does(cluster, pyplay):
     pyplay.write({
         "host_vars/h1.yml": "v: old", "host_vars/h2.yml": "v: old", "a.yml": "w: old",

@@ -14,6 +14,7 @@ MANY = range(150)
 THINGS = "collections/ansible_collections/own/things/plugins"
 
 
+@pytest.mark.full
 def test_round_trips_do_not_grow_with_files_items_or_hosts(run, cluster):
     imports = "".join(f"import ansible_collections.own.things.plugins.module_utils.u{n}\n" for n in MANY)
     files = {
@@ -74,6 +75,7 @@ def test_reading_ahead_sends_nothing_that_the_tasks_leave_alone_and_nothing_stal
     assert foreign.encode() not in stored
 
 
+@pytest.mark.full
 def test_the_whole_worker_has_the_environment_and_collections_of_the_run_but_no_vault_password(run):
     plugin = """
         import os

@@ -87,6 +87,7 @@ def test_a_server_that_admits_anybody_is_refused(bare):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_rabbitmq_may_take_the_user_from_the_certificate_but_must_ask_for_one(tmp_path):
     with cluster_with(tmp_path, broker="rabbitmq") as cluster:
         cluster.kill_server()

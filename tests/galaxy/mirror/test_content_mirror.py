@@ -206,6 +206,7 @@ def test_a_file_of_sources_that_everybody_may_write_is_refused(project: InProces
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.parametrize("site", SITES)
 def test_ansible_galaxy_installs_from_the_mirror(
     project: InProcess, tmp_path: Path, site: Callable[[Path, Path], AbstractContextManager[Site]]

@@ -168,6 +168,7 @@ def test_the_work_of_a_build_grows_linearly(project: InProcess) -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif(NGINX is None, reason="nginx is not installed")
 def test_ansible_galaxy_installs_real_collections_and_sees_new_versions(project: InProcess) -> None:
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE names no directory of ansible-core")

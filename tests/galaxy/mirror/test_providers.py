@@ -390,6 +390,7 @@ def test_an_invalid_constraint_is_refused(text: str) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @given(st.text(max_size=30))
 def test_any_text_is_a_constraint_or_an_error(text: str) -> None:
     try:

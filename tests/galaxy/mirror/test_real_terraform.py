@@ -92,6 +92,7 @@ def installed(work: Workspace, version: str) -> bool:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @ALL_SITES
 def test_first_install_lock_and_upgrade(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror)
@@ -299,6 +300,7 @@ def test_our_reader_reads_what_terraform_writes(program: Path, tmp_path: Path, m
 
 
 @pytest.mark.long
+@pytest.mark.full
 @NEWEST
 def test_constraints_choose_what_terraform_chooses(program: Path, tmp_path: Path) -> None:
     for version in VERSIONS:

@@ -26,6 +26,9 @@ def has_ipv6() -> bool:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "[::1]:0-serving https://[::1]:", "::1:0-expected ADDRESS:PORT", "nowhere-expected ADDRESS:PORT"
+)
 @pytest.mark.parametrize(
     ("bind", "answer"),
     [

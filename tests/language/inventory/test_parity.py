@@ -20,6 +20,7 @@ ORACLE = os.environ.get("PYPLAY_ORACLE", "")
 pytestmark = [
     pytest.mark.parity,
     pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE does not name the bin directory of ansible-core"),
+    pytest.mark.full,
 ]
 
 CASES: dict[str, dict[str, str]] = {

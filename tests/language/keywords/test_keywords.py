@@ -68,6 +68,7 @@ def test_leaving_it_out_changes_the_outcome(keyword: str) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("become_flags to become_user")
 @pytest.mark.parametrize("plays", RUNS, ids=label)
 def test_each_keyword_has_its_effect(plays: list[Variant], tmp_path: Path) -> None:
     shown = run([sys.executable, "-m", "pyplay"], tmp_path / "project", plays)

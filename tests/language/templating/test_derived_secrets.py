@@ -70,6 +70,7 @@ def leaks(make_templar: Callable[..., Templar]) -> Callable[[list[str]], list[tu
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("v | F('/a')", "{'key': v} | F")
 @pytest.mark.parametrize("call", ["v | F", *(pytest.param(call, marks=pytest.mark.long) for call in CALLS)])
 def test_no_filter_shows_a_secret(leaks: Any, call: str) -> None:
     found = leaks([call.replace("F", name) for name in FILTER_NAMES])

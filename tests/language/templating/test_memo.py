@@ -27,6 +27,7 @@ def test_the_playbook_passes(pyplay) -> None:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="needs ansible-core")
 def test_the_playbook_passes_under_ansible_core(pyplay) -> None:
     shutil.copytree(PROJECT, pyplay.root, dirs_exist_ok=True)

@@ -47,6 +47,7 @@ async def assert_observed(caller: Caller, done: Finding) -> None:
 
 # `rows` adds `pytest.mark.lab` to the cases that need a real host.
 @pytest.mark.long
+@pytest.mark.gate_cases("directory", "archive", "declared for a program")
 @pytest.mark.parametrize("case", rows(CALLS))
 def test_a_call_does_what_was_planned_or_nothing(machine: Machine) -> None:
     case, (name, args) = machine.case, call_of(machine.case)
@@ -83,6 +84,7 @@ def test_a_call_does_what_was_planned_or_nothing(machine: Machine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("clone", "subversion")
 @pytest.mark.parametrize("case", rows(CALLS, "moves"))
 def test_the_approved_version_is_taken_unless_a_newer_one_is_allowed(machine: Machine) -> None:
     name, args = call_of(machine.case)
@@ -103,6 +105,7 @@ def test_the_approved_version_is_taken_unless_a_newer_one_is_allowed(machine: Ma
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("latest package")
 @pytest.mark.parametrize("case", rows(CALLS, "withdraws"))
 def test_an_approved_version_that_is_gone_is_a_contradiction(machine: Machine) -> None:
     name, args = call_of(machine.case)

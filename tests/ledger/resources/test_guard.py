@@ -40,6 +40,7 @@ REMOVAL = {"name": "removal", "file": {"path": "$D/gone", "state": "absent"}}
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("items that were sent ahead")
 @pytest.mark.parametrize("case", rows(RACES))
 def test_nothing_runs_after_a_contradiction(machine: Machine, tmp_path: Path) -> None:
     project = Project(machine, tmp_path)

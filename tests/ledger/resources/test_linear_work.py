@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("edits in a row")
 @pytest.mark.parametrize("name", SHAPES)
 def test_lines_and_bytes_grow_linearly(name: str, tmp_path: Path) -> None:
     sizes: list[int] = []

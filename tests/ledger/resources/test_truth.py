@@ -76,6 +76,7 @@ def planned(machine: Machine, project: Project) -> dict[str, Any]:
 # `rows` adds `pytest.mark.lab` to the cases that need a real host.
 class TestRun:
     @pytest.mark.long
+    @pytest.mark.gate_cases("file", "mount", "a download and its archive")
     @pytest.mark.parametrize("case", rows(playbooks()))
     def test_a_plain_run_does_what_was_planned(self, machine: Machine, tmp_path: Path) -> None:
         project = Project(machine, tmp_path)
@@ -84,6 +85,7 @@ class TestRun:
 
 class TestApply:
     @pytest.mark.long
+    @pytest.mark.gate_cases("file", "mount", "user")
     @pytest.mark.parametrize("case", rows(playbooks()))
     def test_an_apply_does_what_was_planned(self, machine: Machine, tmp_path: Path) -> None:
         project = Project(machine, tmp_path)

@@ -32,6 +32,7 @@ def playbooks() -> dict[str, Any]:
 
 # `rows` adds `pytest.mark.lab` to the cases that need a real host.
 @pytest.mark.long
+@pytest.mark.gate_cases("iptables")
 @pytest.mark.parametrize("case", rows(playbooks()))
 def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
     def changes() -> list[Any]:
@@ -47,6 +48,7 @@ def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("iptables")
 @pytest.mark.parametrize("case", rows(playbooks()))
 def test_an_undo_reverts_the_destroy(machine: Machine, tmp_path: Path) -> None:
     project = Project(machine, tmp_path)

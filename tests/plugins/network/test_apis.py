@@ -47,6 +47,7 @@ class Restconf(BaseHTTPRequestHandler):
         pass
 
 
+@pytest.mark.full
 def test_the_certificate_files_reach_the_worker_and_are_not_kept(rack, tmp_path):
     cert, key = certificate(rack.pyplay.root / "tls")
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=cert)

@@ -18,6 +18,7 @@ WORKS_AGAIN = (
 )
 
 
+@pytest.mark.full
 def test_the_example_predicts_changes_and_then_rests(rack):
     switch = rack.add()
     words = (str(EXAMPLES / "network/site.yml"), "-i", "hosts.json", "-i", "group.ini", "-e", "access_port=printer")
@@ -31,6 +32,7 @@ def test_the_example_predicts_changes_and_then_rests(rack):
     assert "sw1" in rack.run("runs", "changes", "--host", "sw1")
 
 
+@pytest.mark.full
 def test_no_device_gets_what_belongs_to_another(rack):
     """The collections keep capabilities, configurations and parsers in globals and class attributes."""
     devices = [rack.add(f"sw{number}") for number in range(24)]
@@ -130,6 +132,7 @@ async def _flood(shell):
         await asyncio.sleep(0)
 
 
+@pytest.mark.gate_cases("_pager-2-That is a pager-2")
 @pytest.mark.parametrize(
     ("answer", "seconds", "message", "logins"),
     [
@@ -186,6 +189,7 @@ def test_what_a_device_says_is_data_and_passwords_are_masked(rack, tmp_path):
     assert (ENABLE_PASSWORD in output, PASSWORD in output, (tmp_path / "ran").exists()) == (False, False, False)
 
 
+@pytest.mark.full
 def test_a_secret_option_reaches_later_tasks_whole_and_is_masked_in_output_and_records(rack, tmp_path):
     switch, key = rack.add(), "Tick-tock-4711"
     switch.answers[command := f"ntp authentication-key 2 md5 {key} 0"] = ""
@@ -209,6 +213,7 @@ def test_a_secret_option_reaches_later_tasks_whole_and_is_masked_in_output_and_r
     assert [file for file in tmp_path.rglob("*") if file.is_file() and key.encode() in file.read_bytes()] == []
 
 
+@pytest.mark.full
 def test_apply_sends_the_commands_of_the_plan_or_nothing(rack):
     switch = rack.add()
     rack.write(f"""
@@ -225,6 +230,7 @@ def test_apply_sends_the_commands_of_the_plan_or_nothing(rack):
     assert ("write memory" in switch.heard, "logging host one" in switch.config) == (True, True)
 
 
+@pytest.mark.full
 def test_the_order_that_a_module_takes_from_a_set_does_not_stop_an_apply(rack):
     switch = rack.add()
     config = [{"name": f"Loopback{n}", "ipv4": [{"address": f"192.0.2.{n}/32"}]} for n in range(1, 7)]
@@ -279,6 +285,7 @@ def test_an_apply_says_that_a_rejected_edit_may_be_partly_applied(rack):
     assert "logging host one" in switch.config
 
 
+@pytest.mark.full
 def test_a_worker_of_the_zone_holds_the_session(rack, tmp_path):
     switch = rack.add()
     rack.pyplay.write({"host_vars/sw1.yml": "pyplay_zone: east"})

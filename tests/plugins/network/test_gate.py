@@ -63,6 +63,7 @@ def test_only_known_posts_are_reads(path, body, reads):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("network_cli-cisco.nxos.nxos-nxos_pim_rp_address: {rp_address: 192.0.2.9}-rp-address-192.0.2.9")
 @pytest.mark.parametrize(
     ("connection", "network_os", "task", "shown", "sent"),
     [
@@ -109,6 +110,7 @@ def test_a_change_that_an_action_plugin_makes_by_itself_is_undecided(rack):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("name: Declared")
 @pytest.mark.parametrize(
     "keywords",
     [
@@ -163,6 +165,7 @@ DOWN, UP = (f"ios_interfaces: {{config: [{{name: {PORT}, enabled: {word}}}]}}" f
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("first", "second", "sent"),
     [(SHUT, UP, ["shutdown", "no shutdown"]), (DOWN, UP, ["shutdown", "no shutdown"]), (UP, DOWN, ["no shutdown", "shutdown"])],

@@ -12,6 +12,7 @@ pytestmark = [
     pytest.mark.lab,
     pytest.mark.skipif(not LAB, reason="no lab"),
     pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_NETWORK_COLLECTIONS names no collections"),
+    pytest.mark.full,
 ]
 
 HOST = "h3"

@@ -75,6 +75,7 @@ def test_a_candidate_that_cannot_be_locked_is_not_probed(rack):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("command: 'true'")
 @pytest.mark.parametrize("first", ["command: 'true'", "cisco.ios.ios_config: {lines: [logging host first]}"])
 def test_a_source_that_is_edited_after_the_plan_is_not_sent(rack, first):
     switch = rack.add()
@@ -87,6 +88,7 @@ def test_a_source_that_is_edited_after_the_plan_is_not_sent(rack, first):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("one-0-sent0-lines.cfg-templates/lines.cfg")
 @pytest.mark.parametrize(
     ("src", "path"), [("lines.cfg", "templates/lines.cfg"), ("{{ playbook_dir }}/own/lines.cfg", "own/lines.cfg")]
 )
@@ -141,6 +143,7 @@ def test_a_plan_shows_the_commands_of_a_module_whose_diff_is_against_something_e
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     "task", ["ios_config: {backup: true, backup_options: {filename: a}}", "ansible.netcommon.cli_backup: {filename: a}"]
 )
@@ -153,6 +156,7 @@ def test_a_named_backup_is_planned_unless_it_is_known_to_be_current(rack, task):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("files", [{}, {"made/lines.cfg": "logging host stale\n"}])
 def test_a_source_that_an_earlier_task_writes_is_undecided(rack, files):
     switch = rack.add()
@@ -168,6 +172,7 @@ def test_a_source_that_an_earlier_task_writes_is_undecided(rack, files):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("options", ["{}", "{filename: sw1.cfg}"])
 def test_a_plan_writes_no_backup_and_knows_that_the_apply_will(rack, options):
     rack.add()
@@ -199,6 +204,7 @@ def test_only_the_apply_replaces_a_named_backup(rack):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("is_allowed", [False, True])
 def test_commands_that_an_earlier_task_makes_necessary_are_sent_only_on_request(rack, is_allowed):
     switch = rack.add()

@@ -24,6 +24,7 @@ TRANSACTION = """
 """
 
 
+@pytest.mark.full
 def test_resume_redoes_the_uncommitted_tasks_and_no_others(rack, tmp_path):
     with vendor_device(rack, "netconf", "ansible.netcommon.default") as device:
         rack.play(TRANSACTION, code=2)
@@ -35,6 +36,7 @@ def test_resume_redoes_the_uncommitted_tasks_and_no_others(rack, tmp_path):
     assert (device.heard.count("commit"), (tmp_path / "count").read_text()) == (2, "once\n")
 
 
+@pytest.mark.full
 def test_the_probes_of_an_apply_leave_its_own_transaction_alone(rack, tmp_path):
     (tmp_path / "approved").touch()
     with vendor_device(rack, "netconf", "ansible.netcommon.default") as device:
@@ -79,6 +81,7 @@ def test_resume_repeats_a_rejected_item_within_its_mode(rack):
     assert [line for line in switch.heard if line in loop] == loop + loop
 
 
+@pytest.mark.full
 def test_an_apply_keeps_the_handler_of_a_call_that_broke_off(rack, tmp_path):
     async def hang_up_once(_):
         del switch.answers["end"]
@@ -98,6 +101,7 @@ def test_an_apply_keeps_the_handler_of_a_call_that_broke_off(rack, tmp_path):
     assert (switch.heard.count("logging host one"), (tmp_path / "saved").exists()) == (1, True)
 
 
+@pytest.mark.full
 def test_a_refused_login_does_not_use_up_a_plan(rack):
     class Login(switches.Login):
         refuses = False

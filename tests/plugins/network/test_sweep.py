@@ -44,6 +44,7 @@ SAMPLE = [
 ]
 
 
+@pytest.mark.gate_cases("network_cli cisco.nxos.nxos")
 @pytest.mark.parametrize(
     "row",
     [

@@ -71,11 +71,13 @@ def test_a_login_from_a_result_reaches_a_plugin_only_as_a_plain_name(
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_action_plugins_run_unmodified(project: CommandLine) -> None:
     passes(project, "actions.yml", "idioms.yml", *LOCAL)
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
 def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> None:
     (project.root / "connection_plugins/leaves.py").unlink()  # ansible-core imports it, and exits
@@ -84,6 +86,7 @@ def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> No
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
     done = passes(project, "isolation.yml", "-i", "a,b,c,d", "-c", "local", ANSIBLE_STDOUT_CALLBACK="json")
     assert json.loads(done.out)["stats"].keys() == set("abcd")
@@ -91,6 +94,7 @@ def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_connection_plugin_is_started_reset_and_closed(project: CommandLine) -> None:
     project.write({"hosts": "".join(f"{name} ansible_connection={name}\n" for name in ("plain", "piped", "kept"))})
     passes(project, "connections.yml", "-i", "hosts")
@@ -148,6 +152,7 @@ def test_windows_plugins_without_ansible_core_stop_the_run_before_any_task(proje
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_plan_changes_nothing_and_its_apply_everything(project: CommandLine) -> None:
     project.write({"p.yml": """
         - hosts: all
@@ -172,6 +177,7 @@ def test_a_plan_changes_nothing_and_its_apply_everything(project: CommandLine) -
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_plugin_cannot_swallow_a_contradiction(project: CommandLine) -> None:
     project.write({"p.yml": """
         - hosts: all

@@ -93,6 +93,7 @@ DEEDS = [
 ]
 
 
+@pytest.mark.full
 def test_what_a_call_leaves_behind_does_not_reach_the_next(play) -> None:
     body = """
         exec(args.get("do", ""))
@@ -112,6 +113,7 @@ def test_a_run_imports_a_library_once_for_all_plugins_and_workers(play, pyplay) 
     assert (pyplay.root / "imports").read_text() == "."
 
 
+@pytest.mark.gate_cases("time.sleep(0.01)")
 @pytest.mark.parametrize("wait", ["time.sleep(0.01)", "self._low_level_execute_command('sleep 0.3')", "pass"])
 def test_a_call_that_waits_or_spins_holds_up_no_other_host(play, wait) -> None:
     body = f"""
@@ -187,6 +189,7 @@ def test_an_import_that_crashes_or_changes_the_process_affects_only_its_plugin(p
     """)  # fmt: skip
 
 
+@pytest.mark.full
 def test_an_apply_gets_the_random_values_that_the_plugin_rendered_in_the_plan(play, pyplay) -> None:
     planned = play("""
         text = self._templar.template(trust_as_template("number {{ 999999999 | random }}"))
@@ -251,6 +254,7 @@ def fabric(pyplay) -> None:
     pyplay.write({"group_vars/all.json": json.dumps({"fabric": {"devices": devices}})})
 
 
+@pytest.mark.gate_cases("t['d1']")
 @pytest.mark.usefixtures("fabric")
 @pytest.mark.parametrize(
     "entry",
@@ -269,6 +273,7 @@ def test_a_change_to_a_large_table_lasts_until_the_end_of_the_loop(play, entry) 
     """)  # fmt: skip
 
 
+@pytest.mark.full
 @pytest.mark.usefixtures("fabric")
 @pytest.mark.parametrize("environ", [{}, {"PYPLAY_COMPAT": "2.18"}])
 def test_a_large_table_can_be_dumped_and_rendered(play, environ) -> None:

@@ -27,6 +27,7 @@ def banners(text):
     ]
 
 
+@pytest.mark.gate_cases("options3-environ3-expected3")
 @pytest.mark.parametrize(
     ("options", "environ", "expected"),
     [
@@ -46,6 +47,7 @@ def test_unchanged_tasks_are_only_counted_and_logged(pyplay, options, environ, e
     assert banners((pyplay.root / "log").read_text()) == EVERYTHING
 
 
+@pytest.mark.full
 def test_the_recap_joins_equal_hosts_but_not_those_that_fail(pyplay):
     task = {"command": "test {{ inventory_hostname[0] }} = a"}
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}])})

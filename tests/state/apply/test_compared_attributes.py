@@ -49,6 +49,7 @@ USE_MODE = {"copy": {"dest": "mode", "content": "{{ conf.mode }}"}}
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("another line", "a registered mode")
 @pytest.mark.parametrize(
     ("tasks", "disturb", "code"),
     [

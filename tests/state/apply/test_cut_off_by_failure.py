@@ -27,6 +27,7 @@ def apply(pyplay, cut_off, sections, *options, later=(), strategy="linear"):
     return pyplay("apply", "site.yml", "--auto-approve", *options)
 
 
+@pytest.mark.gate_cases("fact-rescue-0", "role-always-2")
 @pytest.mark.parametrize(("section", "code"), [("rescue", 0), ("always", 2)])
 @pytest.mark.parametrize("cut_off", CUT_OFF)
 def test_the_clean_up_runs_and_is_named(pyplay, cut_off, section, code):

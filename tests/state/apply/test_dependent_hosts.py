@@ -32,6 +32,7 @@ def servers(test):
     return f"{{% for name in groups.web if hostvars[name].{test} %}}\nserver {{{{ name }}}}\n{{% endfor %}}\n"
 
 
+@pytest.mark.full
 def test_a_stopped_host_keeps_its_facts(pyplay):
     web = play("web", CONFIGURE, gather_facts=True, gather_subset=["!all", "!min", "platform"])
     template = "threads {{ cores.stdout }}\n" + servers("ansible_facts.machine is defined")
@@ -41,6 +42,7 @@ def test_a_stopped_host_keeps_its_facts(pyplay):
     assert read(pyplay, "lb.conf") == "threads 4\nserver web1\nserver web2\nserver web3\n"
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "reader",
     [
@@ -58,6 +60,7 @@ def test_a_host_stops_if_it_reads_what_a_stopped_host_has_not_set(pyplay, reader
     assert (applied.code, read(pyplay, "lb.conf"), read(pyplay, "web3.conf")) == (6, "old\n", "new\n")
 
 
+@pytest.mark.full
 def test_a_host_continues_if_it_reads_only_the_inventory_of_a_stopped_host(pyplay):
     web = play("web", CONFIGURE, {"set_fact": {"ready": True}})
     plan(pyplay, web, play("lb", BACKENDS), files={"lb.j2": servers("is_retired is undefined")})
@@ -66,6 +69,7 @@ def test_a_host_continues_if_it_reads_only_the_inventory_of_a_stopped_host(pypla
     assert read(pyplay, "lb.conf") == "server web1\nserver web2\nserver web3\n"
 
 
+@pytest.mark.full
 def test_an_undecided_task_does_not_get_a_shorter_list_of_hosts(pyplay):
     peers = {"template": {"src": "lb.j2", "dest": "{{ w }}/{{ me }}.peers"}, "when": "cores.rc == 0"}
     plan(pyplay, play("web", CONFIGURE, COUNT, peers), files={"lb.j2": "{{ ansible_play_hosts | join(',') }}\n"})
@@ -74,6 +78,7 @@ def test_an_undecided_task_does_not_get_a_shorter_list_of_hosts(pyplay):
     assert (applied.code, list(pyplay.root.glob("w/*.peers"))) == (6, []), applied
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("task", "template"),
     [
@@ -94,6 +99,7 @@ def test_the_known_text_of_a_file_is_shown_and_enforced(pyplay, task, template):
     assert (applied.code, read(pyplay, "lb.conf")) == (6, "old\n"), applied
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_a_stopped_host_runs_its_always_tasks_and_no_rescue(pyplay, strategy):
     look = {"stat": {"path": "{{ w }}/{{ me }}.lock"}, "register": "lock"}
@@ -110,6 +116,7 @@ def test_a_stopped_host_runs_its_always_tasks_and_no_rescue(pyplay, strategy):
     assert names & {"rescued", "web1.cleaned", "web1.later", "web1.service"} == {"web1.cleaned"}
 
 
+@pytest.mark.full
 def test_a_second_stop_in_the_always_tasks_is_reported(pyplay):
     def guarded(name):
         look = {"stat": {"path": "{{ w }}/" + name}, "register": name}
@@ -128,6 +135,7 @@ def rolling_restart():
     return play("web1:web2", block, serial=1, vars={"successor": "{{ 'web2' if me == 'web1' else 'web3' }}"})
 
 
+@pytest.mark.full
 def test_a_leader_that_the_apply_has_moved_stops_only_a_strict_apply(pyplay):
     plan(pyplay, rolling_restart())
     assert (pyplay("apply", "site.plan").code, read(pyplay, "leader")) == (0, "web3\n")
@@ -137,6 +145,7 @@ def test_a_leader_that_the_apply_has_moved_stops_only_a_strict_apply(pyplay):
     assert "Apply without --strict" in strict.out
 
 
+@pytest.mark.full
 def test_a_leader_that_moved_before_the_apply_is_an_outside_change(pyplay):
     plan(pyplay, rolling_restart(), files={"w/leader": "web3\n"})
     pyplay.write({"w/leader": "web2\n"})
@@ -144,6 +153,7 @@ def test_a_leader_that_moved_before_the_apply_is_an_outside_change(pyplay):
     assert (applied.code, read(pyplay, "leader"), read(pyplay, "web2.pool")) == (6, "web2\n", "in\n"), applied
 
 
+@pytest.mark.full
 def test_work_on_an_earlier_host_does_not_excuse_an_edited_file(pyplay):
     edit = {"shell": "echo edited >{{ w }}/web2.conf", "when": "me == 'web1'"}
     plan(pyplay, play("web", CONFIGURE, edit, serial=1))
@@ -151,6 +161,7 @@ def test_work_on_an_earlier_host_does_not_excuse_an_edited_file(pyplay):
     assert (applied.code, read(pyplay, "web2.conf")) == (6, "edited\n"), applied
 
 
+@pytest.mark.full_cases("raw")
 @pytest.mark.parametrize("task", [CONFIGURE, {"raw": "true"}], ids=["module", "raw"])
 def test_a_host_that_returned_is_not_reported_as_unreachable(pyplay, task):
     plan(pyplay, play("web1", task, ignore_unreachable=True), files={"down.web1": ""})

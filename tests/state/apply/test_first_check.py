@@ -25,6 +25,7 @@ def stopped(out: str) -> set[str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_difference_stops_only_its_host_and_before_any_task(pyplay: Any) -> None:
     hosts = ["content", "mode", "created", "line", "edit", "guard", "neighbour", "touched"]
     for host in hosts:
@@ -131,6 +132,7 @@ def test_the_files_of_a_directory_to_remove_must_not_change(pyplay: Any) -> None
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("ledger", ["apply", "never"])
 def test_the_files_of_undecided_tasks_are_compared(pyplay: Any, ledger: str) -> None:
     pyplay.environ["PYPLAY_LEDGER"] = ledger
@@ -164,6 +166,7 @@ def test_the_files_of_undecided_tasks_are_compared(pyplay: Any, ledger: str) -> 
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("linear")
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_every_strategy_stops_the_host_first(pyplay: Any, strategy: str) -> None:
     plan(pyplay, "a,b", COMMAND, {"copy": {"dest": OWN, "content": ""}}, strategy=strategy)

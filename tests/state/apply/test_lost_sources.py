@@ -31,6 +31,7 @@ def pool(site):
     return (site.root / "pool").read_text()
 
 
+@pytest.mark.gate_cases("file in a directory")
 @pytest.mark.parametrize(
     ("path", "text", "broken", "options"),
     [
@@ -70,6 +71,7 @@ def test_a_stray_file_and_a_deleted_file_stop_nothing(site):
     assert (applied.code, "unparsed-inventory" in applied.err, pool(site)) == (0, True, "web1")
 
 
+@pytest.mark.full
 def test_other_environments_and_playbooks_do_not_hide_a_lost_source(site):
     site.write({"more": MORE, "staging": "[web]\nweb9\n", "other.yml": SITE})
     assert site(*APPLY, *BOTH).code == 0

@@ -179,6 +179,7 @@ def test_a_loop_lists_each_file_once_with_its_whole_change(pyplay, etc):
     assert snapshot(etc) == before
 
 
+@pytest.mark.gate_cases("a new file")
 @pytest.mark.parametrize(
     ("line", "keywords"),
     [
@@ -226,6 +227,7 @@ def test_nothing_that_a_command_with_no_log_destroys_is_shown_or_saved(pyplay, e
     assert CANARY not in out + refusal + str(snapshot(etc))
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("task", "shown"),
     [
@@ -262,6 +264,7 @@ def test_drift_hides_a_new_file_in_a_directory_that_has_a_secret_name(pyplay, et
     assert "unmanaged (secret): created" in run(pyplay, "drift")
 
 
+@pytest.mark.full
 def test_a_name_stays_masked_for_later_tasks_and_applies_but_its_plain_words_do_not(pyplay, etc):
     make = shell(
         "Make", "touch {{ token }} {{ site }}.pem", no_log=True, vars={"token": "Zk4qT9vLw2", "site": "shopping"}
@@ -276,6 +279,7 @@ def test_a_name_stays_masked_for_later_tasks_and_applies_but_its_plain_words_do_
         assert "sesame" not in out
 
 
+@pytest.mark.full
 def test_a_later_diff_hides_what_a_secret_task_has_written_and_the_ledger_encrypts_it(pyplay, etc):
     pyplay.write({"canary": CANARY + "\n"})
     write_play(pyplay, etc, shell("Write", f"cat {pyplay.root}/canary >>app.conf", no_log=True))
@@ -289,6 +293,7 @@ def test_a_later_diff_hides_what_a_secret_task_has_written_and_the_ledger_encryp
     assert not any(text in stored for text in (CANARY, CANARY.encode().hex().upper()))
 
 
+@pytest.mark.full
 def test_drift_names_the_task_that_wrote_a_changed_file(pyplay, etc):
     later = [{"file": {"path": "{{ etc }}/new/file", "mode": "0600"}}]
     later += [{"lineinfile": {"path": "{{ etc }}/app.conf", "line": "debug=no"}}]
@@ -310,6 +315,7 @@ def test_drift_names_the_task_that_wrote_a_changed_file(pyplay, etc):
     assert "unmanaged" not in run(pyplay, "drift", "--strict")
 
 
+@pytest.mark.full
 def test_drift_does_not_look_through_a_link_that_has_replaced_a_directory(pyplay, etc):
     (etc / "sites").mkdir()
     (etc / "sites/shop").write_text("x")
@@ -321,6 +327,7 @@ def test_drift_does_not_look_through_a_link_that_has_replaced_a_directory(pyplay
     assert [f"{etc}/moved/shop: deleted" in line for line in lines] == [True]
 
 
+@pytest.mark.full
 def test_an_undo_lists_the_files_and_restores_them_only_on_request(pyplay, etc):
     write_play(pyplay, etc, shell("Configure", MANY + "; chmod 600 app.conf"), shell("Other", "echo x >other"))
     before = snapshot(etc)
@@ -340,6 +347,7 @@ def test_an_undo_lists_the_files_and_restores_them_only_on_request(pyplay, etc):
     assert "'Configure', 'Other'" in run(pyplay, *UNDO, "--restore-files", "Typo", code=5)
 
 
+@pytest.mark.gate_cases("app.conf")
 @pytest.mark.parametrize("edited", ["app.conf", "new/file", "new/added", "old.conf"])
 def test_no_file_is_restored_if_one_has_changed_since(pyplay, etc, edited):
     write_play(pyplay, etc, shell("Configure", MANY))
@@ -351,6 +359,7 @@ def test_no_file_is_restored_if_one_has_changed_since(pyplay, etc, edited):
     assert snapshot(etc) == before
 
 
+@pytest.mark.full
 def test_a_repeated_restore_runs_no_handler_again(pyplay, etc):
     reload = {"name": "Reload", "shell": "echo {{ inventory_hostname }} >>reloads"}
     edit = shell("Edit", "echo x >{{ inventory_hostname }}.conf", notify="Reload")
@@ -392,6 +401,7 @@ def test_a_file_is_not_restored_to_its_state_between_two_tasks(pyplay, etc):
     assert snapshot(etc) == applied
 
 
+@pytest.mark.gate_cases("command1")
 @pytest.mark.parametrize("command", [(*APPLY, "--prune"), ("destroy", "site.yml", "--auto-approve")])
 def test_prune_and_destroy_leave_observed_files(pyplay, etc, command):
     write_play(pyplay, etc, shell("Configure", MANY), {"copy": {"dest": "{{ etc }}/managed", "content": "x"}})
@@ -407,6 +417,7 @@ def rule(name, text):
     return {"name": "Rule", "rule": {"directory": "{{ etc }}", "name": name, "text": text}}
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("name", ["new.conf", "old.conf"])
 def test_a_module_whose_whole_effect_is_a_file_is_undone_by_default(pyplay, etc, name):
     pyplay.write({"library/rule": WRITER, "resources.yml": DESCRIPTION})
@@ -423,6 +434,7 @@ def test_a_module_whose_whole_effect_is_a_file_is_undone_by_default(pyplay, etc,
     assert run(pyplay, "ledger", "list") == ""
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("is_described", "name", "code"), [(True, "a", 0), (True, "b", 2), (False, "a", 2)])
 def test_a_rollback_judges_the_action_of_a_described_module_by_its_files(pyplay, etc, is_described, name, code):
     description = "pyplay_resources:\n  rule: {kind: rule, identity: [name], actions: {text: [low, high]}}\n"
@@ -465,6 +477,7 @@ DELEGATED = shell("Both", meeting("{{ inventory_hostname }}", "{{ other }}"), de
 INDEPENDENT = [shell(own, meeting(own, other), depends_on=[]) for own, other in PAIRS]
 
 
+@pytest.mark.gate_cases("async")
 @pytest.mark.parametrize(
     ("tasks", "play"),
     [
@@ -491,6 +504,7 @@ def test_too_many_entries_are_reported_once_and_the_apply_continues(pyplay, etc)
     assert (etc / "two").exists()
 
 
+@pytest.mark.full
 def test_odd_names_are_escaped_and_restored(pyplay, etc):
     write_play(pyplay, etc, shell("Odd", r"""touch "$(printf 'a\nb\033[31m')" "$(printf 'c\377#d')" """))
     before = snapshot(etc)

@@ -16,6 +16,7 @@ def write(pyplay: Any, *tasks: Any, **play: Any) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("unsettled", "settled and not refreshed")
 @pytest.mark.parametrize(
     ("before", "option", "code", "content"),
     [

@@ -52,6 +52,7 @@ def text_of(pyplay, name="stored"):
     return (pyplay.root / name).read_text()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds(range(3), fresh=6))
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_task_reads_the_input_that_an_earlier_one_has_changed(pyplay, server, kind, seed):
@@ -87,6 +88,7 @@ def test_strict_stops_at_a_new_result(pyplay, reader):
     assert "the lookup 'pipe' returns another result than in the plan" in done.out + done.err
 
 
+@pytest.mark.gate_cases("<lambda>0-options0")
 @pytest.mark.parametrize("options", [(), ("--strict",)])
 @pytest.mark.parametrize("disturb", [lambda path: path.write_text("unreviewed"), lambda path: path.unlink()])
 def test_a_lookup_that_the_apply_has_not_changed_keeps_its_reviewed_result(pyplay, disturb, options):
@@ -129,6 +131,7 @@ def test_a_lookup_that_no_task_precedes_fails_the_plan(pyplay):
     assert pyplay("plan", "site.yml").code == 1
 
 
+@pytest.mark.full
 def test_a_download_from_a_host_that_is_not_set_up_yet_is_undecided(pyplay, server):
     plays = [
         {"hosts": "web1", "gather_facts": False, "tasks": [{"copy": {"dest": TOP + "served", "content": "new"}}]},
@@ -143,6 +146,7 @@ def test_a_download_from_a_host_that_is_not_set_up_yet_is_undecided(pyplay, serv
     assert text_of(pyplay) == "new"
 
 
+@pytest.mark.gate_cases("now().isoformat()-options0")
 @pytest.mark.parametrize("options", [(), ("--strict",)])
 @pytest.mark.parametrize(
     "stamp", ["now().isoformat()", "ansible_facts.date_time.iso8601_micro", "lookup('pipe', 'date +%s%N')"]
@@ -161,12 +165,14 @@ def test_a_release_that_is_named_after_the_time_applies(pyplay, stamp, options):
     assert text_of(pyplay, "current/stamp").startswith("made ")
 
 
+@pytest.mark.full
 def test_a_replacement_happens_although_its_task_reads_the_clock(pyplay):
     write(pyplay, [IDLE, store("now().isoformat()")])
     succeed(pyplay, *APPLY, "site.yml")
     assert "1 replaced" in succeed(pyplay, *APPLY, "site.yml", "--replace", "Store")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("files", [{}, {"secrets/db": "without-a-salt\n"}])
 def test_a_plan_writes_no_password_file(pyplay, files):
     write(pyplay, [store("lookup('password', 'secrets/db encrypt=sha512_crypt')")], files)
@@ -177,6 +183,7 @@ def test_a_plan_writes_no_password_file(pyplay, files):
     assert "Nothing to do" in succeed(pyplay, "plan", "site.yml")
 
 
+@pytest.mark.full
 def test_a_new_password_is_planned_once_for_all_hosts(pyplay):
     line = {"path": TOP + "env-{{ inventory_hostname }}", "regexp": "^PW=", "line": "PW={{ lookup('password', 'db') }}"}
     files = {f"env-web{number}": "PW=old\n" for number in (1, 2, 3)}
@@ -189,6 +196,7 @@ def test_a_new_password_is_planned_once_for_all_hosts(pyplay):
     assert password not in planned + applied
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("command", "is_kept"), [("true", True), ("rm db", False)])
 def test_a_stored_password_is_replaced_only_if_the_apply_deletes_it(pyplay, command, is_kept):
     write(
@@ -203,6 +211,7 @@ def test_a_stored_password_is_replaced_only_if_the_apply_deletes_it(pyplay, comm
     assert (text_of(pyplay) == "stored-password") == is_kept
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("later", ["ansible_facts.date_time.epoch", "lookup('pipe', 'date +%s')"])
 def test_facts_and_later_reads_have_one_clock(pyplay, later):
     gather = {"setup": {"gather_subset": ["!all", "!min", "date_time"]}}
@@ -215,6 +224,7 @@ def test_facts_and_later_reads_have_one_clock(pyplay, later):
     assert min(map(int, text_of(pyplay).split())) > planned_by
 
 
+@pytest.mark.full
 def test_a_fact_that_has_differed_before_the_first_change_stops_the_apply(pyplay):
     gather = {"setup": {"gather_subset": ["!all", "!min", "env"]}}
     change = {"copy": {"dest": TOP + "motd", "content": "hello"}}
@@ -229,6 +239,7 @@ def test_strict_continues_if_a_new_result_makes_no_difference(pyplay):
     assert text_of(pyplay) == "3"
 
 
+@pytest.mark.full
 def test_a_refresh_keeps_the_hosts_of_a_source_that_the_apply_cannot_read(pyplay):
     script = """#!/bin/sh\ntest -e credentials && echo '{"pool": ["b1", "b2"], "_meta": {"hostvars": {}}}'\n"""
     tasks = [IDLE, {"meta": "refresh_inventory"}, store("groups.pool | default([]) | join(',')")]
@@ -261,6 +272,7 @@ def test_a_file_with_unknown_text_is_an_update_only_if_its_known_text_differs(py
     assert f"Plan for 1 host: {total}." in succeed(pyplay, "plan", "site.yml")
 
 
+@pytest.mark.gate_cases("certain-fetch-True", "certain-fetch-False", "undecided-wait_for-False")
 @pytest.mark.parametrize("is_done", [True, False])
 @pytest.mark.parametrize(
     "task",
@@ -284,6 +296,7 @@ def rolling(pyplay, tasks):
     return pyplay("apply", "x.plan")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "task",
     [
@@ -300,6 +313,7 @@ def test_a_host_that_would_stop_later_is_not_drained(pyplay, task):
     assert "the later task 'Store' would not run as planned" in done.out + done.err
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "before",
     [

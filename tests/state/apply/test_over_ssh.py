@@ -40,6 +40,7 @@ def check(pyplay: Any) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_probes_know_of_earlier_items_and_of_other_names(pyplay: Any) -> None:
     async def with_host() -> None:
         async with embedded(pyplay.root) as (fleet, _):

@@ -25,6 +25,7 @@ def test_a_clock_in_an_answer_excuses_only_its_own_word(pyplay):
     assert (pyplay("apply", "saved").code, (pyplay.root / "data/rows").exists()) == (6, True)
 
 
+@pytest.mark.full
 def test_a_date_need_not_change_within_a_second(pyplay):
     pyplay.environ["TZ"] = "AAA+12"
     plan(pyplay, {"command": "date +%Y%m%d"} | READ, {"file": {"path": "backup-{{ r.stdout }}", "state": "directory"}})

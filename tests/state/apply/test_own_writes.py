@@ -61,6 +61,7 @@ def commit(pyplay):
         subprocess.run(["git", *words.split()], cwd=pyplay.root, check=True, capture_output=True)
 
 
+@pytest.mark.gate_cases("vars_files", "inventory")
 @pytest.mark.parametrize("kind", KINDS)
 def test_an_edit_during_a_local_command_stops_the_host(pyplay, kind):
     path, text, tasks = KINDS[kind]
@@ -72,6 +73,7 @@ def test_an_edit_during_a_local_command_stops_the_host(pyplay, kind):
     assert f"{path} changed during the apply" in done.out
 
 
+@pytest.mark.gate_cases("vars_files", "inventory")
 @pytest.mark.parametrize("kind", KINDS)
 def test_an_edit_at_another_time_has_no_effect(pyplay, kind):
     path, text, tasks = KINDS[kind]
@@ -83,6 +85,7 @@ def test_an_edit_at_another_time_has_no_effect(pyplay, kind):
     assert outcome(pyplay, done) == (0, "old"), done
 
 
+@pytest.mark.gate_cases("vars_files")
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_file_that_a_command_names_is_read_again(pyplay, kind):
     path, text, tasks = KINDS[kind]
@@ -146,6 +149,7 @@ def test_a_build_outside_git_replaces_a_tree_with_a_yaml_file(pyplay):
     assert sent == {"sent/2/app": "new", "sent/api.yml": "new"}
 
 
+@pytest.mark.gate_cases("tasks0", "tasks7")
 @pytest.mark.parametrize(
     "tasks",
     [
@@ -168,6 +172,7 @@ def test_the_ways_to_name_a_file(pyplay, tasks):
     assert outcome(pyplay, done := pyplay(*APPLY)) == (0, "new"), done
 
 
+@pytest.mark.gate_cases("install0")
 @pytest.mark.parametrize(
     "install",
     [
@@ -221,6 +226,7 @@ def test_a_missing_inventory_source_must_be_generated(pyplay, script, expected):
     assert outcome(pyplay, done := pyplay(*APPLY, "-i", "more", "-l", "web1")) == expected, done
 
 
+@pytest.mark.full
 def test_the_check_before_a_drain_lets_a_rollback_read_its_revision(pyplay):
     rolling = {"hosts": "all", "gather_facts": False, "serial": 1, "tasks": [SEND]}
     for word in "old", "new":

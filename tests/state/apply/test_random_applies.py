@@ -19,6 +19,7 @@ CHANGED_TASK = re.compile(rf"^TASK {NAMED_TASK.pattern}.*\nchanged:", re.MULTILI
 UNCERTAIN_TASK = re.compile(rf"^ +(?:\? |= .*, unchanged now).*{NAMED_TASK.pattern}", re.MULTILINE)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("draw", [project, with_repeats])
 @pytest.mark.parametrize("seed", seeds(range(16), fresh=30))
 def test_an_apply_ends_as_a_run(pyplay, seed, draw):
@@ -27,6 +28,7 @@ def test_an_apply_ends_as_a_run(pyplay, seed, draw):
     assert (applied, ran[0]) == (ran, 0), output
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds(range(6), fresh=20))
 def test_tasks_that_collide_on_a_few_paths_leave_the_files_of_a_run(pyplay, seed):
     made = file_project(seed)
@@ -35,6 +37,7 @@ def test_tasks_that_collide_on_a_few_paths_leave_the_files_of_a_run(pyplay, seed
     assert (applied, ran[0]) == (ran, 0), output
 
 
+@pytest.mark.gate_cases("0")
 @pytest.mark.parametrize("seed", seeds([*range(7), 10_015, 80_101, 320_006], fresh=30))
 def test_tasks_read_what_earlier_ones_have_written_on_the_controller(pyplay, seed):
     has_commands = seed % 3 == 0
@@ -50,6 +53,7 @@ def test_tasks_read_what_earlier_ones_have_written_on_the_controller(pyplay, see
         assert set(news) <= set(UNCERTAIN_TASK.findall(plan)), output
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds(range(4), fresh=20))
 def test_an_apply_that_reads_ahead_ends_as_a_run(pyplay, tmp_path_factory, seed):
     """The hosts are converged. Commands and delegated tasks then change files that later tasks manage."""
@@ -73,6 +77,7 @@ def test_an_apply_that_reads_ahead_ends_as_a_run(pyplay, tmp_path_factory, seed)
         assert (applied, ran[0]) == (ran, 0), output
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds(range(12), fresh=40))
 def test_hosts_that_depend_on_each_other_fare_no_worse_than_in_a_run(pyplay, seed):
     """Between the plan and its apply, nothing happens, a file is edited, a host goes down, or a host returns."""

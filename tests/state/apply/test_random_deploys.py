@@ -105,6 +105,7 @@ def state_of(directory):
     return {str(path.relative_to(directory)): describe(path) for path in directory.rglob("*")}
 
 
+@pytest.mark.gate_cases("7")
 @pytest.mark.parametrize("seed", seeds(range(8), fresh=40))
 def test_each_apply_goes_through_and_an_undo_names_what_it_leaves(pyplay, seed):
     def deploy(*command):

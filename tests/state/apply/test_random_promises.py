@@ -46,6 +46,7 @@ def is_shown_as_no_change(step):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("0")
 @pytest.mark.parametrize("seed", seeds(range(8), fresh=40))
 def test_what_the_plan_shows_as_no_change_does_not_change(pyplay, seed):
     random, results = Random(seed), []

@@ -53,6 +53,7 @@ def applied(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, str]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("appears", "lookup_once")
 @pytest.mark.parametrize("host", ROWS)
 def test_a_changed_read(applied: tuple[Path, str], host: str) -> None:
     (directory, out), row = applied, ROWS[host]

@@ -27,6 +27,7 @@ def site(pyplay):
     return pyplay
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("variables", ["release=3", "release=3 is_healthy="], ids=["succeeded", "failed"])
 def test_a_newer_apply_makes_a_plan_stale(site, variables):
     site("apply", "site.yml", "--auto-approve", "-e", variables)
@@ -35,6 +36,7 @@ def test_a_newer_apply_makes_a_plan_stale(site, variables):
     assert "applied this playbook to a" in applied.err
 
 
+@pytest.mark.full
 def test_other_hosts_other_playbooks_and_routine_actions_leave_a_plan_valid(site):
     assert site("apply", "site.yml", "--auto-approve", "-e", "release=1").code == 0
     assert site("apply", "site.yml", "--auto-approve", "-e", "release=3", "--limit", "b").code == 0
@@ -56,6 +58,7 @@ TIMES = {
 }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("time", TIMES)
 def test_the_time_is_no_input(site, time):
     stamp = {"set_fact": {"stamp": "{{ now().isoformat() }}"}}
@@ -66,6 +69,7 @@ def test_the_time_is_no_input(site, time):
     assert (site("apply", "site.plan").code, (site.root / "a.running").read_text()) == (0, "2\n")
 
 
+@pytest.mark.full
 def test_the_place_of_the_checkout_is_no_input(site, tmp_path_factory):
     site.write({"site.yml": play(DEPLOY, {"command": "echo {{ playbook_dir }}"})})
     assert site(*APPLY, "-e", "release=1").code == 0
@@ -76,6 +80,7 @@ def test_the_place_of_the_checkout_is_no_input(site, tmp_path_factory):
     assert site("apply", "site.plan").code == 0
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("common", "release"),
     [("echo {{ release }} {{ now() }}", 2), ("echo new", 3)],
@@ -98,6 +103,7 @@ SOURCES = {
 }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("source", SOURCES)
 def test_each_kind_of_input_makes_a_plan_stale(site, source):
     expression, path, text = SOURCES[source]
@@ -110,12 +116,14 @@ def test_each_kind_of_input_makes_a_plan_stale(site, source):
     assert (site("apply", "site.plan").code, (site.root / "a.running").read_text()) == (6, "6\n")
 
 
+@pytest.mark.full
 def test_a_task_that_a_newer_apply_has_renamed_makes_a_plan_stale(site):
     site.write({"site.yml": SITE.replace("name: Deploy", "name: Install")})
     assert site(*APPLY, "-e", "release=3").code == 0
     assert site("apply", "site.plan").code == 6
 
 
+@pytest.mark.full
 def test_an_apply_that_stops_before_its_change_leaves_a_plan_valid(site):
     edit = SITE + "        - {copy: {dest: conf, content: new}}\n"
     site.write({"site.yml": edit, "conf": "old"})
@@ -125,6 +133,7 @@ def test_an_apply_that_stops_before_its_change_leaves_a_plan_valid(site):
     assert site("apply", "site.plan").code == 0
 
 
+@pytest.mark.full
 def test_an_apply_names_the_hosts_that_joined_its_plays(site):
     site.write({"site.yml": SITE.replace("hosts: all", "hosts: all:!db")})
     assert site("plan", "site.yml", "-e", "release=2", "-o", "site.plan").code == 0

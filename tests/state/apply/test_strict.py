@@ -80,6 +80,7 @@ def test_temporary_new_and_named_paths_may_go(pyplay: Any) -> None:
 ADD_HOST = {"name": "{{ said.stdout }}", "ansible_connection": "local"}
 
 
+@pytest.mark.gate_cases("change0-adding0")
 @pytest.mark.parametrize("adding", [{"add_host": ADD_HOST}, {"group_by": {"key": "{{ said.stdout }}"}}])
 @pytest.mark.parametrize("change", [COPY, shell("touch made.log") | {"name": "Write", "changed_when": "true"}])
 def test_an_added_host_is_changed_only_by_a_default_apply(pyplay: Any, adding: Any, change: Any) -> None:

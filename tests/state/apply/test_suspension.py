@@ -35,6 +35,7 @@ def test_locks_are_retaken_after_a_suspension_unless_another_has_them(tmp_path: 
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("conf-6")
 @pytest.mark.parametrize(("other", "code"), [("unrelated", 0), ("conf", 6)])
 def test_a_suspended_apply_checks_the_ledger_before_it_goes_on(pyplay: Any, other: str, code: int) -> None:
     def write(name: str, *tasks: Any) -> None:

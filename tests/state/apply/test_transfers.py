@@ -44,6 +44,7 @@ def shipped(pyplay):
     return sorted(path.name for path in (pyplay.root / "site").iterdir())
 
 
+@pytest.mark.gate_cases("site/late-docker-before0")
 @pytest.mark.parametrize(("connection", "before"), [("docker", []), ("docker", [COMMAND]), ("local", [])])
 @pytest.mark.parametrize("late", ["site/late", "dist/late", "dist/page"])
 def test_an_apply_stops_at_what_its_plan_has_not_listed(pyplay, run, connection, before, late):
@@ -64,6 +65,7 @@ def test_a_quiet_transfer_is_listed_and_made(pyplay, run):
     assert shipped(pyplay) == ["page"]
 
 
+@pytest.mark.full
 def test_deleting_what_the_apply_has_made_is_named_or_stops_a_strict_one(pyplay, run):
     write(pyplay, {"command": f"touch {TOP}/site/{{{{ version }}}}"}, ship())
     pyplay.write({"dist/page": ""})
@@ -71,6 +73,7 @@ def test_deleting_what_the_apply_has_made_is_named_or_stops_a_strict_one(pyplay,
     assert "'Ship' would also delete: two" in run("apply site.yml --auto-approve --strict -e version=two", 6)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("connection", ["docker", "local"])
 def test_what_the_apply_builds_is_shipped(pyplay, run, connection):
     write(pyplay, BUILD, ship(), connection=connection)
@@ -104,6 +107,7 @@ def test_a_build_excuses_no_deletion_in_a_strict_apply(pyplay, run):
     assert shipped(pyplay) == ["one"]
 
 
+@pytest.mark.full
 def test_drift_counts_a_tree_from_the_controller_as_not_probed(pyplay, run):
     def not_probed():
         report = json.loads(run("drift --json"))["hosts"]["box"]

@@ -26,6 +26,7 @@ def plan_with_vault(pyplay, play):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("play0")
 @pytest.mark.parametrize(
     "play",
     [
@@ -51,6 +52,7 @@ def test_a_command_that_has_run_uses_it_up_whatever_it_reports(pyplay, task):
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("not sent")
 @pytest.mark.parametrize(
     ("task", "code"),
     [

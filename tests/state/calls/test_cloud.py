@@ -51,6 +51,7 @@ def network(vpc="main", group="web", instance="web-server"):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_instance_keeps_its_id_when_its_name_is_changed_or_removed(aws):
     aws.write(machine("web-server"))
     assert "aws_instance web-server (new)" in aws.run("apply")
@@ -66,6 +67,7 @@ def test_an_instance_keeps_its_id_when_its_name_is_changed_or_removed(aws):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_resource_is_gone_only_if_it_was_looked_for_where_it_was_made(aws):
     aws.write(machine("web"), names_region=False)
     aws.pyplay.environ["AWS_REGION"] = "us-east-1"
@@ -110,6 +112,7 @@ def leave(aws, _vpc, _instance):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("change", [leave, rename, repair, replace_the_group])
 def test_a_network_is_changed_in_place_and_destroyed_in_reverse_order(aws, change):
     aws.write(*network())
@@ -122,6 +125,7 @@ def test_a_network_is_changed_in_place_and_destroyed_in_reverse_order(aws, chang
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_what_pyplay_created_and_no_task_manages_is_removed(aws):
     def launch(name):
         tags = [{"ResourceType": "instance", "Tags": [{"Key": "Name", "Value": name}]}]
@@ -145,6 +149,7 @@ def test_only_what_pyplay_created_and_no_task_manages_is_removed(aws):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_instance_is_no_orphan_while_its_renamed_task_is_undecided(aws):
     aws.write(machine("web"))
     aws.run("apply")
@@ -158,6 +163,7 @@ def test_an_instance_is_no_orphan_while_its_renamed_task_is_undecided(aws):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_counted_instances_are_renamed_and_scaled(aws):
     aws.write(machine("a", exact_count=2))
     aws.run("apply")
@@ -175,6 +181,7 @@ def test_counted_instances_are_renamed_and_scaled(aws):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_new_task_does_not_take_over_a_machine_by_its_position_or_former_name(aws):
     aws.write(machine("a"))
     aws.run("apply")
@@ -191,6 +198,7 @@ def test_a_new_task_does_not_take_over_a_machine_by_its_position_or_former_name(
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_plain_run_searches_by_name(aws):
     aws.write(machine("a"))
     aws.run("apply")
@@ -200,6 +208,7 @@ def test_a_plain_run_searches_by_name(aws):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_saved_plan_is_refused_once_the_instance_has_changed(aws):
     aws.write(machine("a"))
     aws.run("apply")
@@ -214,6 +223,7 @@ def test_a_saved_plan_is_refused_once_the_instance_has_changed(aws):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_renamed_bucket_is_a_new_one_and_data_is_removed_only_on_request(aws):
     aws.write(bucket("first"))
     aws.run("apply")
@@ -234,6 +244,7 @@ def test_a_renamed_bucket_is_a_new_one_and_data_is_removed_only_on_request(aws):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_bucket_is_no_orphan_when_its_endpoint_is_spelt_differently(aws):
     aws.write(bucket("first"))
     aws.run("apply")

@@ -44,6 +44,7 @@ def plan_of(done):
     return json.loads(done.out)["groups"], done.err
 
 
+@pytest.mark.full
 def test_unchanged_tasks_share_a_round_trip(pyplay, hosts, command):
     tasks = [
         {"file": {"path": f"{TOP}.dir", "state": "directory"}},
@@ -71,6 +72,7 @@ def test_unchanged_tasks_share_a_round_trip(pyplay, hosts, command):
     assert hosts.take_calls() == (12, 0, 0)
 
 
+@pytest.mark.full
 def test_a_wrong_guess_leaves_no_trace(pyplay, hosts, command):
     write_site(pyplay, [*map(file, ["first", "second", "dropped", "skipped", "edited", "drifted", "same"])])
     command("apply")
@@ -99,6 +101,7 @@ EDIT = "echo edited > {{ playbook_dir }}/e1.last"
 ON_OTHER_HOST = {"when": ["disturbs is defined", "inventory_hostname == 'e2'"]}
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "disturbance",
     [
@@ -125,6 +128,7 @@ def test_a_plan_reads_again_after_a_lookup_that_runs_a_program(pyplay, command):
     assert json.loads(command("plan", "--json", "-e", "disturbs=yes").out)["totals"]["update"] == 1
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "wait",
     [{"wait_for": {"path": "/"}}, {"pause": {"seconds": 0}}, {"stat": {"path": "/"}, "until": True}],
@@ -137,6 +141,7 @@ def test_a_host_is_read_again_after_a_wait(pyplay, hosts, command, wait):
     assert hosts.take_calls().early_rechecks >= 5  # e1 is asked twice for its last file
 
 
+@pytest.mark.full
 def test_a_rollback_reads_ahead(pyplay, hosts, command):
     unchanged = [*map(file, "abcdefghijkl")]
 

@@ -8,6 +8,7 @@ import pytest
 from ledger_rows import KEY, ledger_at
 
 NAMES = [f"d{number % 4}/f{number}" for number in range(24)]
+CALL_START = b'{"ANSIBLE_MODULE_ARGS": {"'  # the bare name also occurs in the code that a host gets
 COPY = {"copy": {"src": "tree/", "dest": "there", "mode": "0644"}}
 
 
@@ -31,7 +32,7 @@ def write_site(project, *tasks):
 
 
 def calls_sent(project):
-    count = (project.root / "sent").read_bytes().count(b"ANSIBLE_MODULE_ARGS")
+    count = (project.root / "sent").read_bytes().count(CALL_START)
     (project.root / "sent").unlink()
     return count
 
@@ -71,6 +72,7 @@ def test_only_the_files_that_change_get_a_call_of_their_own(project):
     ],
 )
 @pytest.mark.long
+@pytest.mark.gate_cases("options0-changed0", "options3-changed3")
 def test_a_file_counts_as_unchanged_only_if_a_run_leaves_it_alone(project, options, changed):
     write_site(project, {"copy": COPY["copy"] | options})
     there = project.root / "there"
@@ -88,6 +90,7 @@ def test_a_file_counts_as_unchanged_only_if_a_run_leaves_it_alone(project, optio
 
 @pytest.mark.parametrize("change", ["echo other > there/d2/f6", "chmod 600 there/d2/f6", "rm there/d2/f6"])
 @pytest.mark.long
+@pytest.mark.gate_cases("echo other > there/d2/f6")
 def test_a_file_that_changes_after_the_plan_stops_a_strict_apply(project, change):
     write_site(project, {"shell": change, "changed_when": False}, COPY)
     applied = project("apply", "site.yml", "--auto-approve", "--strict")
@@ -104,6 +107,7 @@ def test_the_only_diff_below_several_files_names_its_file(project):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_copy_that_stops_has_recorded_all_that_it_changed(project):
     write_site(project, {"shell": "echo other > there/d1/f5", "changed_when": False}, COPY)
     project.write({f"tree/{name}": "new" for name in NAMES})
@@ -157,6 +161,7 @@ def test_a_run_records_the_unchanged_files_once(project):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_large_tree_is_destroyed_in_batches_between_which_an_interrupt_can_stop_it(project):
     project.write({f"large/f{number}": "" for number in range(250)})
     write_site(project, {"copy": {"src": "large/", "dest": "copied"}})
@@ -166,7 +171,7 @@ def test_a_large_tree_is_destroyed_in_batches_between_which_an_interrupt_can_sto
     )
     python = f"ansible_python_interpreter={project.root}/python"
     assert project("destroy", "site.yml", "--auto-approve", "-e", python).code == 0
-    calls = (project.root / "sent").read_bytes().split(b"ANSIBLE_MODULE_ARGS")
+    calls = (project.root / "sent").read_bytes().split(CALL_START)
     counts = [count for call in calls if (count := call.count(b'"former"'))]
     assert counts == [251, 100, 100, 100, 100, 51, 51]  # the probe is first, and each batch is saved before it goes
     assert not (project.root / "copied").exists()

@@ -160,6 +160,7 @@ def test_only_listed_options_are_left_to_the_reading(module, args, is_read):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     "edits",
     [
@@ -221,6 +222,7 @@ STATES = [
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")
 def test_drift_of_checkouts_mounts_and_settings(pyplay):
     def shell(directory, line):

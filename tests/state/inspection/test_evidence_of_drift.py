@@ -11,6 +11,7 @@ APPLY = ("apply", "site.yml", "--auto-approve")
 STATUS = ("status", "--exit-code", "-i", "localhost,")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("blind", ["--no-refresh", "-emanaged=", "-ewanted=other"])
 def test_drift_stays_until_a_run_has_looked(pyplay, blind):
     site = """
@@ -28,6 +29,7 @@ def test_drift_stays_until_a_run_has_looked(pyplay, blind):
     assert [pyplay(*command).code for command in commands] == [2, 0, 2, 0, 0]
 
 
+@pytest.mark.full
 def test_drift_does_not_need_the_archive_of_a_role(pyplay):
     pyplay.write(
         {
@@ -50,6 +52,7 @@ def write_play(pyplay, *tasks, name="site.yml"):
     pyplay.write({name: json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
 
 
+@pytest.mark.full
 def test_a_pruned_resource_leaves_the_status(pyplay):
     kept = {"name": "Keep", "copy": {"dest": f"{pyplay.root}/kept", "content": "x"}}
     write_play(pyplay, kept, {"name": "Drop", "copy": {"dest": f"{pyplay.root}/old", "content": "x"}})
@@ -72,6 +75,7 @@ def test_a_failed_read_shows_in_the_status(pyplay):
     assert [pyplay("drift").code, pyplay(*STATUS).code] == [0, 0]
 
 
+@pytest.mark.full
 def test_another_playbooks_task_is_no_drift_and_hides_no_edit(pyplay):
     pyplay.write({"app/a": "a\n", "app/b": "b\n"})
     write_play(pyplay, {"copy": {"src": f"{pyplay.root}/app/", "dest": f"{pyplay.root}/host", "remote_src": True}})
@@ -82,6 +86,7 @@ def test_another_playbooks_task_is_no_drift_and_hides_no_edit(pyplay):
     assert "changed files: b\n" in pyplay("drift").out
 
 
+@pytest.mark.full
 def test_an_old_release_that_a_command_clears_away_is_no_drift(pyplay):
     release = {"name": "Release", "file": {"path": "{{ playbook_dir }}/release-{{ v }}", "state": "directory"}}
     write_play(pyplay, release, {"shell": "rm -rf {{ playbook_dir }}/release-[!{{ v }}]"})
@@ -93,6 +98,7 @@ def shell(pyplay, line):
     subprocess.run(["sh", "-ec", line], cwd=pyplay.root, check=True)
 
 
+@pytest.mark.full_cases("True")
 @pytest.mark.needs("setfacl")
 @pytest.mark.parametrize("has_later_file", [False, True])
 def test_a_file_below_a_recursive_acl_is_watched(pyplay, has_later_file):
@@ -115,6 +121,7 @@ def test_an_option_that_no_reading_covers_is_watched_by_repeating_its_call(pypla
     assert pyplay("drift").code == 2
 
 
+@pytest.mark.full
 def test_a_call_that_another_playbook_has_overridden_is_no_drift(pyplay):
     pyplay.write({"stamp": ""})
     for name, year in (("old.yml", 2020), ("site.yml", 2021)):
@@ -125,6 +132,7 @@ def test_a_call_that_another_playbook_has_overridden_is_no_drift(pyplay):
     assert [pyplay(*command).code for command in commands] == [0, 0, 0, 0, 0]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("is_included", [False, True])
 def test_what_a_command_does_to_the_resource_of_a_skipped_task_is_no_drift(pyplay, is_included):
     copy = {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}}
@@ -143,6 +151,7 @@ def test_what_a_command_does_to_the_resource_of_a_skipped_task_is_no_drift(pypla
     assert [each["id"] for each in drifted] == [f"{pyplay.root}/other"]
 
 
+@pytest.mark.full
 def test_what_an_undone_run_did_not_want_is_watched_again(pyplay):
     line = {"lineinfile": {"path": "{{ playbook_dir }}/conf", "line": "a=1", "create": True}}
     for name in ("old", "new"):
@@ -154,6 +163,7 @@ def test_what_an_undone_run_did_not_want_is_watched_again(pyplay):
     assert "2 drifted" in pyplay("drift").out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("is_saved", [False, True])
 def test_an_apply_with_a_command_does_not_accept_an_edit_of_a_skipped_tasks_file(pyplay, is_saved):
     copy = {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}, "when": "later is undefined"}
@@ -165,6 +175,7 @@ def test_an_apply_with_a_command_does_not_accept_an_edit_of_a_skipped_tasks_file
     assert (drift.code, "`pyplay drift --accept`" in drift.out) == (2, True), drift.out
 
 
+@pytest.mark.full
 def test_what_a_failed_apply_leaves_behind_is_drift(pyplay):
     copy = {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}}
     write_play(pyplay, copy, {"shell": f"test -z '{{{{ typo }}}}' || {{ : > {pyplay.root}/conf; false; }}"})
@@ -172,6 +183,7 @@ def test_what_a_failed_apply_leaves_behind_is_drift(pyplay):
     assert [pyplay(*command).code for command in commands] == [0, 2, 2, 0, 0]
 
 
+@pytest.mark.full
 def test_the_paths_of_commands_are_checked_as_the_apply_has_left_them(pyplay):
     def touch(name, **keywords):
         return {"name": name, "command": {"cmd": f"touch {name}", "creates": f"{pyplay.root}/{name}"}, **keywords}
@@ -196,6 +208,7 @@ def test_an_apply_with_nothing_to_do_keeps_the_paths_of_commands(pyplay):
     assert pyplay("drift").code == 2
 
 
+@pytest.mark.full
 def test_an_archive_that_was_tried_once_and_overwritten_is_no_drift(pyplay):
     for release in "12":
         pyplay.write({"app/main": release})

@@ -36,6 +36,7 @@ def diffs(pyplay, *args):
     return {each["tasks"][0]: each["diff"] for each in drifted}
 
 
+@pytest.mark.full
 def test_an_edit_is_shown_in_every_format(pyplay):
     pyplay.write({"app.j2": "# rendered\nport={{ 80 }}\n", "app": TEXT, "out/found": f"# found\n{TEXT}"})
     contents = {"found": f"# found\n{TEXT}", "grown": TEXT, "binary": TEXT, "large": TEXT * 7000}
@@ -57,6 +58,7 @@ def test_an_edit_is_shown_in_every_format(pyplay):
         assert not any(b"port=80" in data for (data,) in database.execute("SELECT data FROM pyplay_blobs"))
 
 
+@pytest.mark.full
 def test_secrets_stay_hidden_without_the_vault(pyplay):
     pyplay.write({"app": f"{TEXT}password={PASSWORD} in clear\n"})
     keywords = {"no_log": {"no_log": True}, "no_diff": {"diff": False}, "templated": {"diff": "{{ false }}"}}

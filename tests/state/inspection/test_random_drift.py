@@ -163,6 +163,7 @@ class Example:
         return f"{how} {path}"
 
 
+@pytest.mark.gate_cases("0")
 @pytest.mark.needs("git")
 @pytest.mark.parametrize("seed", seeds(range(2), 20))
 def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):

@@ -72,6 +72,7 @@ def test_changes_are_listed_without_their_text_until_they_are_accepted(pyplay, e
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_runs_accept_only_their_own_changes(pyplay, etc):
     apply(pyplay, copy("a"))
     pyplay.write({"etc/firewall.conf": "off\n", "etc/stray": "", "etc/a": "edited\n"})
@@ -93,6 +94,7 @@ def test_runs_accept_only_their_own_changes(pyplay, etc):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_rollback_accepts_only_its_own_changes(pyplay, etc):
     apply(pyplay, copy("a"))
     apply(pyplay, copy("a", "bad\n"), copy("b"))
@@ -178,6 +180,7 @@ def test_what_is_not_watched_is_named(pyplay, etc):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("how", [signal.SIGTERM, signal.SIGKILL], ids=str)
 def test_an_interrupted_apply_is_no_unmanaged_change_and_hides_none(pyplay, etc, how):
     def tasks(text):
@@ -206,6 +209,7 @@ def test_an_interrupted_apply_is_no_unmanaged_change_and_hides_none(pyplay, etc,
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_regular_run_is_named_once_unless_the_ledger_records_it(pyplay, etc):
     apply(pyplay, copy("a", "{{ text | default('one') }}"), shell("cp a b"))
     (etc / "before").touch()
@@ -224,6 +228,7 @@ def test_a_regular_run_is_named_once_unless_the_ledger_records_it(pyplay, etc):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_manual_edit_ends_only_when_a_run_writes_the_whole_file(pyplay, etc):
     def tasks(number):
         yield shell(f"printf 'head\\nlevel {number}\\n' | tee generated >zone/a; echo {number} >firewall.conf")
@@ -240,6 +245,7 @@ def test_a_manual_edit_ends_only_when_a_run_writes_the_whole_file(pyplay, etc):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_the_named_changes_are_accepted(pyplay, etc):
     apply(pyplay, copy("a"), copy("b"))
     pyplay.write(dict.fromkeys(["etc/a", "etc/b", "etc/new/x.conf", "etc/stray"], "by hand"))
@@ -255,6 +261,7 @@ def test_only_the_named_changes_are_accepted(pyplay, etc):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_key_beside_a_managed_one_is_listed_wherever_its_file_is(pyplay, etc):
     key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIMv8uK9wdgt89kRxFilrpArPRISy4Vell/LoOZUyhMJ"
     path = pyplay.root / "keys"
@@ -271,6 +278,7 @@ def test_a_key_beside_a_managed_one_is_listed_wherever_its_file_is(pyplay, etc):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_settings_take_one_entry_per_line_and_name_those_that_cannot_work(pyplay, etc):
     del pyplay.environ["PYPLAY_WATCHED_DIRECTORIES"]
     patterns = "".join(f"\n  {each}" for each in ("zone/", f"{etc}//x.log", "/elsewhere/*", "^stray$"))

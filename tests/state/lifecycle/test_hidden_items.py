@@ -28,6 +28,7 @@ def migrated(pyplay):
     return migrated
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("first", "second"),
     [("an include", "an include"), ("no_log", "no_log"), ("nothing", "an include"), ("an include", "nothing")],
@@ -43,6 +44,7 @@ def test_the_ledger_has_no_hidden_item(pyplay, migrated):
     assert "shop" not in pyplay("ledger", "pull").out + pyplay("plan", "site.yml", "--json").out
 
 
+@pytest.mark.full
 def test_the_address_selects_a_hidden_item(pyplay, migrated):
     migrated([SHOP, BLOG])
     assert migrated([SHOP, BLOG], "an include", "--replace", "Each[blog] > block > Schema") == ["blog"]
@@ -52,6 +54,7 @@ def test_the_address_selects_a_hidden_item(pyplay, migrated):
     assert migrated([WIKI, BLOG], moved=moved) == []
 
 
+@pytest.mark.full
 def test_items_that_were_recorded_by_position_are_taken_over(pyplay, migrated):
     migrated([SHOP, BLOG], "nothing")
     for name, position in ("shop", "[]"), ("blog", "[]#2"):  # as 0.8.0 has stored them

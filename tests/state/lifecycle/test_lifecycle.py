@@ -87,6 +87,7 @@ def test_an_ignored_required_option_keeps_the_applied_value(pyplay: Any) -> None
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("run")
 @BOTH
 def test_triggers_run_in_order_on_their_events(pyplay: Any, words: tuple[str, ...]) -> None:
     triggers = [
@@ -102,6 +103,7 @@ def test_triggers_run_in_order_on_their_events(pyplay: Any, words: tuple[str, ..
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_tainted_resource_is_applied_again_once(pyplay: Any) -> None:
     failing = {"events": "after_create", "actions": [{"command": "false"}], "on_failure": "taint"}
     run(pyplay, APPLY, copy("f", action_trigger=[failing]), code=2)
@@ -111,6 +113,7 @@ def test_a_tainted_resource_is_applied_again_once(pyplay: Any) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_protection_outlasts_its_task(pyplay: Any) -> None:
     prune = (*APPLY, "--prune")
     run(pyplay, APPLY, copy("data", prevent_destroy="{{ 1 < 2 }}"), copy("left", destroy=False), copy("stays"))

@@ -28,6 +28,7 @@ def run(pyplay: Any, line: str, version: int, code: int = 0) -> str:
     return (done.out + done.err).replace(f"{pyplay.root}/", "")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("ledger", "between"),
     [
@@ -49,6 +50,7 @@ def test_a_trigger_outlasts_a_run_that_does_not_replace(pyplay: Any, ledger: str
     assert "Nothing to do" in run(pyplay, PLAN, 2)
 
 
+@pytest.mark.full
 def test_a_partial_apply_passes_a_replacement_on_to_the_next_watcher(pyplay: Any) -> None:
     value = {"name": "a", "pyplay.builtin.data": {"input": "{{ v }}"}}
     write(pyplay, value, file("b", replace_triggered_by="a"), file("c", replace_triggered_by="b"))
@@ -59,6 +61,7 @@ def test_a_partial_apply_passes_a_replacement_on_to_the_next_watcher(pyplay: Any
     assert "Applied: 1 replaced." in shown
 
 
+@pytest.mark.full
 def test_a_new_item_or_the_edit_of_another_task_triggers_nothing(pyplay: Any) -> None:
     seeds = file("{{ item }}", "x\n") | {"name": "a", "tags": "a", "loop": "{{ range(v | int) | list }}"}
     seeds["copy"]["force"] = False
@@ -78,6 +81,7 @@ def test_a_watcher_is_pruned_by_the_apply_that_changes_what_it_watched(pyplay: A
     assert not (pyplay.root / "b").exists()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("between", [PLAIN, f"{APPLY} --tags touch"])
 def test_a_taint_outlasts_a_run_that_only_adjusts_the_resource(pyplay: Any, between: str) -> None:
     made = file("cache", postcondition={"condition": "v != '1'", "error_message": "Broken."})
@@ -91,6 +95,7 @@ def test_a_taint_outlasts_a_run_that_only_adjusts_the_resource(pyplay: Any, betw
     assert "Nothing to do" in run(pyplay, PLAN, 2)
 
 
+@pytest.mark.full
 def test_the_trigger_of_a_plain_run_outlasts_a_failed_apply(pyplay: Any) -> None:
     write(pyplay, file("a", "{{ v != '1' }}."), {"command": "test {{ v }} != 3"}, file("b", replace_triggered_by="a"))
     run(pyplay, APPLY, 1)
@@ -100,6 +105,7 @@ def test_the_trigger_of_a_plain_run_outlasts_a_failed_apply(pyplay: Any) -> None
     assert "replaced" not in run(pyplay, APPLY, 4).partition("Applied")[2]
 
 
+@pytest.mark.full
 def test_a_new_path_in_a_partial_apply_taints_a_watcher_with_an_encrypted_claim(pyplay: Any) -> None:
     watcher = file("b", replace_triggered_by="a") | {"name": "Cache https://ann:sesame@example.com", "no_log": True}
     write(pyplay, file("a{{ v }}") | {"name": "a", "tags": "a"}, watcher)

@@ -21,6 +21,7 @@ def write(pyplay, content, **rules):
     pyplay.write({"site.yml": json.dumps([play])})
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "rules",
     [
@@ -37,6 +38,7 @@ def test_a_failed_rule_leaves_the_handler_pending(pyplay, rules):
     assert "Nothing to do" in pyplay(*APPLY).out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL])
 def test_an_interrupted_action_taints(pyplay, number):
     wait = "touch begun; for i in $(seq 600); do test -e go && break; sleep 0.1; done"

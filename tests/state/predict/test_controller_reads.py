@@ -60,6 +60,7 @@ def succeed(pyplay, *command):
     return done.out + done.err
 
 
+@pytest.mark.gate_cases("file-copy-True", "include_tasks-fetch-False")
 @pytest.mark.parametrize("exists", [True, False])
 @pytest.mark.parametrize("writer", WRITERS)
 @pytest.mark.parametrize("reader", READERS)
@@ -71,6 +72,7 @@ def test_an_apply_reads_what_an_earlier_task_has_written(pyplay, reader, writer,
     assert (pyplay.root / "out").read_text() == "new"
 
 
+@pytest.mark.gate_cases("file", "link", "csvfile", "password", "include_tasks")
 @pytest.mark.parametrize("reader", READERS)
 def test_a_converged_reader_is_not_listed_after_a_command(pyplay, reader):
     text, tasks = READERS[reader]
@@ -88,6 +90,7 @@ def test_a_preview_shows_the_present_value(pyplay, reader):
     assert "+present" in succeed(pyplay, "plan", "site.yml")
 
 
+@pytest.mark.gate_cases("assemble", "copy", "csvfile", "file", "filter-plugin", "template-lookup")
 @pytest.mark.parametrize("reader", sorted(READERS.keys() - {"test-plugin"}))
 def test_no_preview_shows_a_value_that_the_plan_replaces(pyplay, reader):
     text, tasks = READERS[reader]
@@ -148,6 +151,7 @@ def test_a_lookup_reads_what_a_rescue_has_written(pyplay):
     assert (pyplay.root / "out").read_text() == "new"
 
 
+@pytest.mark.gate_cases("play0-copy", "play1-command")
 @pytest.mark.parametrize("writer", ["copy", "command"])
 @pytest.mark.parametrize(
     "play", [{"tasks": [out("hostvars.localhost.word")]}, {"vars_files": ["data/file"], "tasks": [out("word")]}]

@@ -51,6 +51,7 @@ CASES = {
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("scratch file")
 @pytest.mark.parametrize("case", CASES)
 def test_the_listed_tasks_are_those_that_change_something(pyplay, tmp_path, case):
     tasks = [{"name": f"t{number}", **task} for number, task in enumerate(CASES[case])]
@@ -74,6 +75,7 @@ def test_a_missing_handler_is_an_error_only_if_it_is_expected_to_be_notified(pyp
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_a_strict_apply_stops_for_what_its_own_command_has_written(pyplay):
     tasks = [{"name": "Stamp", "shell": f"echo $$ >{OLD}", "changed_when": False}, copy(OLD)]
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
@@ -100,6 +102,7 @@ def test_text_that_is_staged_in_a_temporary_file_is_shown(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_third_party_module_may_need_what_an_earlier_task_makes(pyplay):
     module = """
         import os

@@ -50,6 +50,7 @@ def test_an_undecided_removal_is_previewed_at_the_new_target(pyplay):
     assert "if run, removes a directory with 1 file" in apply(pyplay)
 
 
+@pytest.mark.gate_cases("task0", "task5")
 @pytest.mark.parametrize(
     "task",
     [
@@ -68,6 +69,7 @@ def test_a_write_is_planned_at_the_new_target(pyplay, task):
     assert (pyplay.root / "new/conf").read_text() == "one\n"
 
 
+@pytest.mark.gate_cases("link0--one")
 @pytest.mark.parametrize(
     ("link", "expected"),
     [

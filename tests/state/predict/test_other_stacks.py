@@ -41,6 +41,7 @@ def test_a_diff_does_not_show_the_secrets_of_another_playbook(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_two_playbooks_that_write_different_content(pyplay):
     def write(name, *contents):
         files = zip(("rival", "shared"), contents, strict=True)
@@ -61,6 +62,7 @@ def test_two_playbooks_that_write_different_content(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_playbook_that_shares_a_file_shows_only_its_own_lines(pyplay):
     def line(text, **keywords):
         return {"lineinfile": {"path": f"{pyplay.root}/env", "line": text, "create": True, "mode": "0640"}, **keywords}

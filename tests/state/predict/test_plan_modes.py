@@ -31,6 +31,7 @@ def files(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_destroy_plan_is_saved_shown_and_applied_once(applied):
     before = files(applied)
     planned = applied("plan", "--destroy", *HOSTS, "site.yml", "-o", "x.plan", "--json", "--detailed-exitcode")
@@ -60,6 +61,7 @@ def test_a_destroy_plan_is_saved_shown_and_applied_once(applied):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_replace_takes_a_task_an_item_or_a_key(applied):
     for name in ("one", "x", "y", "old"):
         (applied.root / name).hardlink_to(applied.root / "d" / name)
@@ -77,6 +79,7 @@ def test_replace_takes_a_task_an_item_or_a_key(applied):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_what_stays_for_another_stack_is_explained(applied):
     (applied.root / "site.yml").rename(applied.root / "new.yml")
     command = "`pyplay ledger mv stack:site.yml stack:new.yml`"
@@ -115,6 +118,7 @@ def test_an_option_that_would_be_ignored_is_refused(pyplay, words):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_new_workspace_is_announced_and_totals_agree(pyplay):
     playbook = """
     - hosts: all

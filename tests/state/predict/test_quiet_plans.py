@@ -82,6 +82,7 @@ def converged(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_after_an_apply_only_the_removal_is_listed(pyplay):
     pyplay.write(PROJECT)
     assert pyplay("apply", *WORDS, "--auto-approve").code == 0
@@ -102,6 +103,7 @@ def test_a_converged_host_gets_its_doubts_once_and_programs_still_see_all(conver
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_change_adds_itself_and_its_handlers(converged):
     assert entries(converged("plan", *WORDS, "-e", "editor=ed")) == ["~ Profile", *CONVERGED]
     assert re.search(r"if run now: - path \S+/checks/ssh", converged("plan", *WORDS, "-e", "{checks: [cron]}").out)
@@ -116,6 +118,7 @@ def test_a_change_adds_itself_and_its_handlers(converged):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_hint_is_the_line_that_declares_a_task(converged):
     (line,) = re.findall(r"(?m)^read_only_tasks = .*", converged("plan", *WORDS).out)
     converged.write({"ansible.cfg": f"[pyplay]\n{line}\n"})
@@ -209,6 +212,7 @@ COUNTED = {
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("a read of what will change", "a fact that will change", "a variables file")
 @pytest.mark.parametrize("title", [*LISTED, *COUNTED])
 def test_a_step_is_left_out_only_if_present_values_speak_for_that(pyplay, title):
     files = {

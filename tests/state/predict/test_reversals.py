@@ -48,6 +48,7 @@ def new_tasks(pyplay):
     }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("kind", "serial"), [*((kind, 1) for kind in DRAINS), ("replace", 2)])
 def test_a_drain_and_its_reversal_are_counted(pyplay, kind, serial):
     apply(pyplay, *DRAINS[kind], serial)
@@ -58,6 +59,7 @@ def test_a_drain_and_its_reversal_are_counted(pyplay, kind, serial):
     assert pyplay("plan", *WORDS, "--skip-unchanged", "--exit-code").code == 0
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("kind", ["replace", "added line"])
 def test_the_return_of_a_host_that_was_drained_by_hand_is_new(pyplay, kind):
     apply(pyplay, *DRAINS[kind])
@@ -67,6 +69,7 @@ def test_the_return_of_a_host_that_was_drained_by_hand_is_new(pyplay, kind):
     assert "down" not in (pyplay.root / "pool").read_text()
 
 
+@pytest.mark.full
 def test_a_drain_that_nothing_reverses_any_more_is_new(pyplay):
     drain, enable = DRAINS["replace"]
     apply(pyplay, drain, enable)

@@ -29,6 +29,7 @@ def files_in(directory: Path) -> dict[str, str]:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("what dies under --check")
 @pytest.mark.parametrize("title", SCENARIOS)
 def test_a_scenario_is_planned_and_applied_as_expected(pyplay: Any, title: str) -> None:
     scenario, directory = SCENARIOS[title], pyplay.root / "d"

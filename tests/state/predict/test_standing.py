@@ -53,6 +53,7 @@ def applied(pyplay):
     return pyplay
 
 
+@pytest.mark.full
 def test_what_is_as_in_the_last_apply_takes_one_line(applied):
     line = "! 9 actions and 1 other task repeated from the last apply; -v lists them"
     text = applied("plan", *WORDS, "-o", "site.plan", "--exit-code")
@@ -71,6 +72,7 @@ def test_what_is_as_in_the_last_apply_takes_one_line(applied):
     assert "canary" not in applied("ledger", "pull").out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("variables", "files", "new"),
     [
@@ -87,10 +89,12 @@ def test_whatever_decides_what_a_task_does_makes_it_new(applied, variables, file
     assert new_tasks(applied) == new
 
 
+@pytest.mark.full
 def test_another_shell_in_the_inventory_makes_every_action_new(applied):
     assert "Plain" in new_tasks(applied, "-e", "ansible_shell_executable=/bin/bash")
 
 
+@pytest.mark.full
 def test_a_failed_apply_is_no_evidence_for_either_version(applied):
     write(applied, word="b", outcome="")
     assert applied("apply", *WORDS, "--auto-approve").code == 2
@@ -135,6 +139,7 @@ def test_a_listed_action_shows_its_user_and_its_environment_without_secrets(pypl
     ]
 
 
+@pytest.mark.full
 def test_a_moved_action_is_new_and_so_is_a_skipped_task_that_a_change_may_wake(pyplay):
     site = """
         - hosts: all

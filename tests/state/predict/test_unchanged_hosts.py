@@ -67,6 +67,7 @@ def site(pyplay):
 EVERY_DRAIN = ["Drain web1", "Drain web2", "Drain web3"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("keywords", [{"serial": 1}, {"strategy": "free"}, {"strategy": "graph"}], ids=str)
 def test_only_the_edited_host_runs_and_the_others_stay_members(site, keywords):
     site.converge(web(**keywords))
@@ -87,6 +88,7 @@ def test_only_the_edited_host_runs_and_the_others_stay_members(site, keywords):
     assert site.pyplay("drift", "--exit-code").code == 0
 
 
+@pytest.mark.full
 def test_loop_items_that_share_a_claim_do_not_keep_a_host_from_being_skipped(site):
     lines = {"lineinfile": {"path": OWN + ".lines", "line": "{{ item.line }}", "mode": "0644", "create": True}}
     site.converge(web({**lines, "loop": [{"line": "a"}, {"line": "b"}]}))
@@ -95,6 +97,7 @@ def test_loop_items_that_share_a_claim_do_not_keep_a_host_from_being_skipped(sit
         assert site.skip() == []
 
 
+@pytest.mark.full
 def test_the_setting_skips_and_the_option_overrides_it(site):
     site.converge(web())
     site.pyplay.write({"ansible.cfg": "[defaults]\ninventory = hosts\n[pyplay]\nskip_unchanged = true\n"})
@@ -102,6 +105,7 @@ def test_the_setting_skips_and_the_option_overrides_it(site):
     assert site.apply("site.yml", "--no-skip-unchanged") == EVERY_DRAIN
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "tasks",
     [
@@ -117,6 +121,7 @@ def test_other_inputs_make_the_hosts_run_once(site, tasks):
     assert site.skip() == []
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("command", [("apply", "--auto-approve"), ("--limit", "web2")], ids=["apply", "regular run"])
 def test_a_host_whose_last_run_failed_is_not_skipped(site, command):
     site.converge(web(post_tasks=[{"command": "test ! -e {{ playbook_dir }}/{{ inventory_hostname }}.sick"}]))
@@ -127,6 +132,7 @@ def test_a_host_whose_last_run_failed_is_not_skipped(site, command):
     assert site.skip() == []
 
 
+@pytest.mark.full
 def test_a_regular_run_makes_the_next_apply_run(site):
     site.converge(web(logged("Set-{{ size | default(1) }}")))
     assert site.pyplay("site.yml", "-e", "size=2", "--limit", "web2").code == 0
@@ -134,6 +140,7 @@ def test_a_regular_run_makes_the_next_apply_run(site):
     assert site.skip() == []
 
 
+@pytest.mark.full
 def test_a_repair_that_a_command_decides_is_not_skipped(site):
     check = {"shell": f"sh {OWN}.check", "register": "flag", "changed_when": False, "failed_when": False}
     site.pyplay.write({f"web{number}.conf.check": "exit 0" for number in (1, 2, 3)})
@@ -144,6 +151,7 @@ def test_a_repair_that_a_command_decides_is_not_skipped(site):
     assert "only the apply can tell whether 'Repair' has work" in site.last.out
 
 
+@pytest.mark.full
 def test_a_host_with_something_to_prune_runs(site):
     extra = {"copy": {"dest": OWN + ".{{ item }}", "content": "x"}, "loop": "{{ extras | default([]) }}"}
     site.pyplay.write({"host_vars/web3.yml": "extras: [a, b]"})
@@ -154,6 +162,7 @@ def test_a_host_with_something_to_prune_runs(site):
     assert not (site.root / "web3.conf.b").exists()
 
 
+@pytest.mark.full
 def test_a_skipped_host_keeps_its_facts_variables_and_groups(site):
     tasks = [
         {"stat": {"path": "/"}, "register": "top"},
@@ -172,6 +181,7 @@ def test_a_skipped_host_keeps_its_facts_variables_and_groups(site):
     assert "web" not in site.last.out.partition("PLAY RECAP")[2]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("expression", ["hostvars.web2.asked.stdout", "hostvars.web2.derived"])
 def test_a_host_whose_result_another_needs_runs_and_the_plan_says_why(site, expression):
     ask = {"command": "echo answer", "register": "asked"}
@@ -196,6 +206,7 @@ def test_a_read_that_the_plan_has_not_seen_stops_its_host(site):
     assert "the task reads `asked` of web2, which is skipped" in site.last.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "keywords",
     [
@@ -213,6 +224,7 @@ def test_a_task_of_the_first_host_still_runs_for_the_others(site, keywords):
     assert site.skip() == []
 
 
+@pytest.mark.full
 def test_the_others_get_the_result_of_run_once(site):
     ask = {"command": "echo answer", "register": "asked", "run_once": True}
     site.converge(web(ask, logged("Use-{{ asked.stdout }}")))
@@ -220,6 +232,7 @@ def test_the_others_get_the_result_of_run_once(site):
     assert site.skip() == ["Drain web3", "Use-answer web3"]
 
 
+@pytest.mark.full
 def test_a_host_whose_task_for_others_notifies_a_handler_runs_in_full(site):
     site.converge(web(logged("Migrate", run_once=True, notify="Restart"), handlers=[logged("Restart")]))
     site.edit("web3")
@@ -227,6 +240,7 @@ def test_a_host_whose_task_for_others_notifies_a_handler_runs_in_full(site):
     assert "web1, because it runs 'Migrate' for other hosts" in site.last.out
 
 
+@pytest.mark.full
 def test_the_hosts_keep_their_batches(site):
     site.converge(web(logged("{{ ansible_play_batch | join('+') }}"), serial=2))
     site.edit("web2")
@@ -234,6 +248,7 @@ def test_the_hosts_keep_their_batches(site):
     assert site.skip() == ["Drain web2", "Drain web3", "web1+web2 web2", "web3 web3"]
 
 
+@pytest.mark.full
 def test_a_saved_plan_compares_its_skipped_hosts(site):
     site.converge(web())
     site.edit("web2")
@@ -245,6 +260,7 @@ def test_a_saved_plan_compares_its_skipped_hosts(site):
     assert "web1 no longer matches the plan" in site.last.out
 
 
+@pytest.mark.full
 def test_a_rollback_returns_the_host_that_was_not_skipped(site):
     conf = {"copy": {"dest": OWN + ".version", "content": "{{ version | default(1) | string }}"}}
     site.converge(web(conf, serial=1))

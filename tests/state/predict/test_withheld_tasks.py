@@ -81,6 +81,7 @@ def made(pyplay):
     return {path.name for path in (pyplay.root / "host").iterdir()} - {"keep"}
 
 
+@pytest.mark.gate_cases("3")
 @pytest.mark.parametrize("seed", seeds(range(4), fresh=30))
 def test_a_plan_leaves_the_host_as_check_mode_does(pyplay, seed):
     rng = random.Random(seed)

@@ -48,6 +48,7 @@ def applying_to_web1(pyplay):
             (pyplay.root / "go").touch()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("delegated", "waits"),
     [
@@ -69,6 +70,7 @@ def test_applies_to_other_hosts_wait_only_if_both_change_one_thing(pyplay, deleg
     assert pyplay("drift").code == 0
 
 
+@pytest.mark.gate_cases("edits")
 @pytest.mark.parametrize(("pool", "waits"), [("web1\nweb2\n", False), ("web1\n", True)], ids=["checks", "edits"])
 def test_a_file_in_which_an_apply_checks_a_line_can_be_checked_but_not_edited(pyplay, pool, waits):
     write_site(pyplay, {"lineinfile": {"path": "pool", "line": "{{ inventory_hostname }}"}})
@@ -78,6 +80,7 @@ def test_a_file_in_which_an_apply_checks_a_line_can_be_checked_but_not_edited(py
     assert (first.returncode, second.code, "has locked" in second.err) == (0, int(waits), waits), second
 
 
+@pytest.mark.full
 def test_a_plan_leaves_the_intents_of_a_running_apply_on_a_shared_delegate(pyplay):
     pyplay.write({"validate": f"#!/bin/sh\ntouch begun\n{shell_wait(pyplay.root / 'go')}\n"})
     copy = {"dest": "{{ inventory_hostname }}.txt", "content": "x", "validate": f"{pyplay.root}/validate %s"}
@@ -88,6 +91,7 @@ def test_a_plan_leaves_the_intents_of_a_running_apply_on_a_shared_delegate(pypla
     assert first.returncode == 0
 
 
+@pytest.mark.full
 def test_commands_tell_a_running_apply_from_a_crashed_one(pyplay):
     write_site(pyplay, {"file": {"path": "reports", "state": "directory"}})
     commands = {
@@ -121,6 +125,7 @@ def test_commands_tell_a_running_apply_from_a_crashed_one(pyplay):
         assert "running" not in crashed[name], name
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "words", [("destroy", "site.yml", "--auto-approve"), ("undo", "last", "--auto-approve"), ("drift",)]
 )
@@ -138,6 +143,7 @@ def test_an_unreachable_host_gets_the_hint_to_forget_it(pyplay, words):
     assert "ledger forget" not in pyplay(*words).out
 
 
+@pytest.mark.full
 def test_a_limited_prune_finds_its_orphans_on_a_host_outside_the_limit(pyplay):
     write_site(pyplay, {"copy": {"dest": f"{pyplay.root}/for-{{{{ inventory_hostname }}}}", "content": "x"}})
     play = json.loads((pyplay.root / "site.yml").read_text())[0]

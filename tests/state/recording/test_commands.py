@@ -38,6 +38,7 @@ SECRETS = """
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_commands_on_postgresql(pyplay: Any) -> None:
     with server() as url:
         pyplay.write({".pyplay/unused": ""})

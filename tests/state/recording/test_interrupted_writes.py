@@ -38,6 +38,7 @@ CTRL_C = "signal.raise_signal(signal.SIGINT)"
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("method", "accident", "code"),
     [

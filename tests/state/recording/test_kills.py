@@ -15,6 +15,7 @@ from postgres import server
 from seeds import seeds
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds([0], fresh=50))
 @pytest.mark.parametrize("database", ["sqlite", "postgres"])
 @pytest.mark.skipif(not Path("/proc/thread-self/children").exists(), reason="needs Linux's list of child processes")

@@ -72,6 +72,7 @@ def site(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("shape", SHAPES)
 def test_deleted_releases_are_forgotten(site, shape):
     site.write(*SHAPES[shape])
@@ -84,6 +85,7 @@ def test_deleted_releases_are_forgotten(site, shape):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_release_is_kept_while_it_exists_or_an_undo_could_miss_it(site):
     site.write(DIRECTORY, UNPACK)
     site.deploy(1, 2)
@@ -97,6 +99,7 @@ def test_a_release_is_kept_while_it_exists_or_an_undo_could_miss_it(site):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_archive_stands_for_its_files_until_they_are_to_be_removed(site):
     site.write(DIRECTORY, UNPACK)
     site.deploy(1)

@@ -28,6 +28,7 @@ def ledgers(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("shared", [False, True], ids=["local", "ledger_url"])
 def test_every_directory_leads_to_the_same_stack(pyplay, run, shared):
     environ = {"PYPLAY_LEDGER_URL": f"{pyplay.root}/shared.db"} if shared else {}
@@ -57,6 +58,7 @@ def test_settings_that_are_not_read_make_no_second_ledger(pyplay, run):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("copy/plays-copy")
 @pytest.mark.parametrize(("directory", "records_in"), [("copy/plays", "copy"), ("away", "shop"), ("blog", "shop")])
 def test_a_plan_records_in_the_checkout_that_applies_it(pyplay, run, directory, records_in):
     shutil.copytree(pyplay.root / "shop", pyplay.root / "copy")

@@ -26,6 +26,7 @@ def project(pyplay: Any, directory: Path, origin: str) -> Any:
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("apply")
 @pytest.mark.parametrize("first_words", [("apply", "--auto-approve"), ()], ids=["apply", "plain run"])
 def test_a_second_project_cannot_use_the_stack(pyplay: Any, first_words: tuple[str, ...]) -> None:
     shop = project(pyplay, pyplay.root / "shop", "git@example.com:ops/shop.git")

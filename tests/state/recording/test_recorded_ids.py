@@ -38,6 +38,7 @@ module.exit_json(changed=names.get(id) != name, id=id if found or not module.che
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("a new name is an update")
 @pytest.mark.parametrize(
     ("tasks", "expected"),
     [

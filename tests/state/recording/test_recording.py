@@ -44,6 +44,7 @@ pyplay_resources:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_changes(pyplay: Any) -> None:
     pyplay.write({"t/old": "old"})
     pyplay.environ |= {"PYPLAY_LEDGER": "always", "PYPLAY_KEY": KEY}
@@ -60,6 +61,7 @@ def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_change
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: Any) -> None:
     def stored() -> dict[Any, Any]:
         entries = ledger.entries("localhost").values()
@@ -108,6 +110,7 @@ def test_a_removal_with_the_wrong_key_can_be_finished_with_the_right_one(pyplay:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_job_at_an_endpoint_is_pending_until_it_is_seen(pyplay: Any) -> None:
     def run(*words: str) -> str:
         done = pyplay(*words)

@@ -13,6 +13,7 @@ from starts import PYPLAY, run_command
 pytestmark = [
     pytest.mark.long,
     pytest.mark.skipif(sys.platform != "linux", reason="needs taskset"),
+    pytest.mark.full,
 ]
 APPLY = ("apply", "site.yml", "--auto-approve")
 

@@ -11,6 +11,7 @@ APPLY = "apply", "site.yml", "--auto-approve"
 
 @pytest.mark.parametrize("is_recorded", [True, False], ids=["recorded key", "older ledger"])
 @pytest.mark.long
+@pytest.mark.gate_cases("recorded key")
 def test_another_key_is_refused_until_it_is_adopted(pyplay, is_recorded):
     pyplay.write({"site.yml": SITE, "conf": "original", "second/.keep": ""})
     second = {"HOME": str(pyplay.root / "second")}

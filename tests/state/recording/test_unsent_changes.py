@@ -44,6 +44,7 @@ def on_a_host(pyplay, check):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGINT, "runner"], ids=str)
 def test_an_apply_that_is_cut_short_owns_only_what_it_sent(pyplay, how):
     root = pyplay.root
@@ -86,6 +87,7 @@ def files(root, count):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_host_that_differs_starts_none_of_the_items_that_were_sent_ahead(pyplay):
     root = pyplay.root
     tasks = [{"shell": f"echo other > '{root}/f45'", "changed_when": False}, files(root, 60)]
@@ -100,6 +102,7 @@ def test_a_host_that_differs_starts_none_of_the_items_that_were_sent_ahead(pypla
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGINT], ids=str)
 def test_an_apply_that_is_cut_short_in_a_loop_owns_the_files_that_it_made(pyplay, how):
     root = pyplay.root
@@ -123,6 +126,7 @@ def test_an_apply_that_is_cut_short_in_a_loop_owns_the_files_that_it_made(pyplay
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_interrupted_loop_is_reported_as_partly_applied_and_can_be_undone(pyplay):
     root = pyplay.root
     validate = f"sh -c 'test $0 = a && exit; touch {root}/began; {shell_wait(root / 'go')}; exit 1' {{{{ item }}}} %s"
@@ -141,6 +145,7 @@ def test_an_interrupted_loop_is_reported_as_partly_applied_and_can_be_undone(pyp
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_call_into_a_lost_connection_claims_nothing_new(pyplay):
     root = pyplay.root
     # The validator runs within the call, after the intent was written.

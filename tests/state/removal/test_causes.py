@@ -49,6 +49,7 @@ def test_what_has_left_the_play_is_named(pyplay):
     }
 
 
+@pytest.mark.full
 def test_a_variable_is_named_only_if_it_alone_can_be_the_reason(pyplay):
     def project(variables, literal, limit):
         pyplay.write({"group_vars/all.yml": json.dumps(variables | {"same": ["a", "b"], "one": "a"})})
@@ -91,6 +92,7 @@ NEW_ADDRESSES = {
 }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("play", NEW_ADDRESSES.values(), ids=NEW_ADDRESSES)
 def test_a_task_with_a_new_address_is_not_called_gone(pyplay, play):
     roles = {"named": [looped("sites")], "unnamed": [UNNAMED]}
@@ -104,6 +106,7 @@ def test_a_task_with_a_new_address_is_not_called_gone(pyplay, play):
     assert "no longer in the project" not in said
 
 
+@pytest.mark.full
 def test_the_summary_of_a_cause_says_what_happens_to_each_orphan(pyplay):
     pyplay.write({"t/sites-changed": "old", "t/sites-found": "x"})
     write(pyplay, {"tasks": [looped("sites")]})

@@ -145,6 +145,7 @@ def apply(pyplay):
     return apply
 
 
+@pytest.mark.gate_cases("archive-removal")
 @pytest.mark.parametrize("change", CHANGES)
 @pytest.mark.parametrize("tree", TREES)
 def test_there_is_no_drift_and_the_undo_is_whole(pyplay, apply, tree, change):
@@ -154,6 +155,7 @@ def test_there_is_no_drift_and_the_undo_is_whole(pyplay, apply, tree, change):
     assert [*(pyplay.root / "host").iterdir()] == []
 
 
+@pytest.mark.full_cases("archive")
 @pytest.mark.parametrize("tree", TREES)
 def test_an_edit_by_hand_is_drift_if_later_tasks_only_add_files(pyplay, apply, tree):
     added = {"lineinfile": {"path": f"{APP}/.env", "line": "a=1", "create": True}}
@@ -162,6 +164,7 @@ def test_an_edit_by_hand_is_drift_if_later_tasks_only_add_files(pyplay, apply, t
     assert (drift := pyplay("drift")).code == 2, drift.out
 
 
+@pytest.mark.gate_cases("line")
 @pytest.mark.parametrize("change", ["line", "mode"])
 def test_a_checkout_stays_with_an_edit_by_hand_in_the_same_file(pyplay, apply, change):
     apply(TREES["checkout"], CHANGES[change])
@@ -170,6 +173,7 @@ def test_a_checkout_stays_with_an_edit_by_hand_in_the_same_file(pyplay, apply, c
     assert (pyplay(*UNDO).code, main.read_text()) == (2, "old\nby hand\n")
 
 
+@pytest.mark.gate_cases("checkout, other file")
 @pytest.mark.parametrize("name", OVERRIDES)
 def test_drift_is_what_has_changed_since_the_end_of_the_apply(pyplay, apply, name):
     tasks, edit = OVERRIDES[name]
@@ -180,6 +184,7 @@ def test_drift_is_what_has_changed_since_the_end_of_the_apply(pyplay, apply, nam
     assert (drift := pyplay("drift")).code == 2, drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("tree", TREES)
 def test_an_override_may_come_with_a_later_apply_and_ignores_new_files(pyplay, apply, tree):
     apply(TREES[tree])
@@ -188,6 +193,7 @@ def test_an_override_may_come_with_a_later_apply_and_ignores_new_files(pyplay, a
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.gate_cases("echo x >lib/util")
 @pytest.mark.parametrize("edit", ["echo x >lib/util", COMMIT])
 def test_a_checkout_without_force_has_no_drift_until_it_is_edited(pyplay, apply, edit):
     apply({"git": TREES["checkout"]["git"] | {"force": False}}, CHANGES["line"])
@@ -199,6 +205,7 @@ def test_a_checkout_without_force_has_no_drift_until_it_is_edited(pyplay, apply,
     )
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("option", ["--no-refresh", "--tags=line"])
 def test_an_apply_that_does_not_look_at_the_tree_hides_no_edit(pyplay, apply, option):
     apply(TREES["checkout"])
@@ -208,6 +215,7 @@ def test_an_apply_that_does_not_look_at_the_tree_hides_no_edit(pyplay, apply, op
     assert pyplay("drift").code == (0 if is_repaired else 2)
 
 
+@pytest.mark.full
 def test_an_apply_that_skips_one_task_of_a_file_hides_no_edit(pyplay, apply):
     tasks = [TREES["checkout"], ENV | {"tags": "text"}, {"file": {"path": f"{APP}/.env", "mode": "0644"}}]
     apply(*tasks)
@@ -216,6 +224,7 @@ def test_an_apply_that_skips_one_task_of_a_file_hides_no_edit(pyplay, apply):
     assert (drift := pyplay("drift")).code == 2, drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("tree", TREES)
 @pytest.mark.parametrize("removed", ["a directory", "a directory for a link", "all"])
 def test_what_the_run_has_removed_of_its_own_tree_need_not_come_back(pyplay, apply, tree, removed):
@@ -231,6 +240,7 @@ def test_what_the_run_has_removed_of_its_own_tree_need_not_come_back(pyplay, app
     assert [*(pyplay.root / "host").iterdir()] == []
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 2)])
 def test_a_working_copy_of_subversion_goes_if_only_tasks_have_changed_it(pyplay, apply, by_hand, code):
     apply(SVN, CHANGES["line"], NO_LIB)
@@ -250,6 +260,7 @@ def test_the_inner_members_of_an_archive_count_as_shown_by_the_plan(apply):
     assert ("Applied: 5 created" in out, "not shown" in out) == (True, False), out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("tree", "change"), [*product([*TREES, "copy"], ["line", "content", "removal", "mode"]), ("subversion", "line")]
 )
@@ -274,6 +285,7 @@ def test_the_undo_of_a_second_release_does_not_bring_out_its_defaults(pyplay, ap
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("releases", [2, 3], ids=["the first is pruned", "an update is pruned"])
 def test_a_release_in_place_keeps_all_its_settings_and_the_earlier_one_is_not_called_back(pyplay, apply, releases):
     for number in range(1, releases + 1):
@@ -291,6 +303,7 @@ def test_a_release_in_place_keeps_all_its_settings_and_the_earlier_one_is_not_ca
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("change", ["all modes", "mode of the top"])
 @pytest.mark.parametrize(
     "tree",
@@ -306,6 +319,7 @@ def test_an_undo_does_not_open_a_directory_that_a_release_had_opened_for_a_momen
     assert (pyplay.root / "host/app").stat().st_mode & 0o007 == 0, undone.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 6)])
 @pytest.mark.parametrize("tree", ["checkout", "subversion"])
 def test_a_saved_plan_discards_only_the_modifications_that_it_has_seen(pyplay, apply, tree, by_hand, code):
@@ -318,6 +332,7 @@ def test_a_saved_plan_discards_only_the_modifications_that_it_has_seen(pyplay, a
     assert ("local modifications" in done.out) == bool(by_hand), done.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("second", ["first", "second"])
 def test_an_undo_does_not_open_a_file_that_a_recursive_task_had_opened_for_a_moment(pyplay, apply, second):
     for text in "first", second:
@@ -327,6 +342,7 @@ def test_an_undo_does_not_open_a_file_that_a_recursive_task_had_opened_for_a_mom
     assert (key.read_text(), oct(key.stat().st_mode)[-3:]) == ("first", "600"), undone.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("tree", TREES)
 def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_tree(pyplay, apply, tree):
     apply(TREES[tree], CHANGES["line"], ENV)
@@ -336,6 +352,7 @@ def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_tree(pyplay
     assert (pyplay.root / "host/app/.env").read_text() == "by hand", undone.out
 
 
+@pytest.mark.gate_cases("synchronize-lib/util")
 @pytest.mark.parametrize("file", ["main", "lib/util"])
 @pytest.mark.parametrize("tree", ALL_TREES)
 def test_an_edit_during_the_apply_is_named_and_then_accepted(pyplay, apply, tree, file):
@@ -356,29 +373,34 @@ def test_a_job_that_a_later_task_has_edited_is_undone(pyplay, apply):
     assert (undone.code, (pyplay.root / "host/jobs").read_text()) == (0, text), undone.out
 
 
+@pytest.mark.full
 def test_what_every_apply_changes_again_is_named_once(pyplay, apply):
     outs = [apply(FILE, SED) for _ in range(2)]
     assert ["not count as drift" in out for out in outs] == [True, False]
     assert "drift" not in pyplay("plan", "site.yml").out
 
 
+@pytest.mark.gate_cases("file")
 @pytest.mark.parametrize("first", [FILE, *TREES.values()], ids=["file", *TREES])
 def test_the_apply_names_what_a_command_has_changed(pyplay, apply, first):
     assert f"does not count as drift: {pyplay.root}/host/app/main\n" in apply(first, SED)
 
 
+@pytest.mark.gate_cases("file")
 @pytest.mark.parametrize("first", [FILE, *TREES.values()], ids=["file", *TREES])
 def test_what_a_command_cleans_up_is_no_drift(pyplay, apply, first):
     apply(first, {"command": "rm -r {{ playbook_dir }}/host"})
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.gate_cases("exit 1-0")
 @pytest.mark.parametrize(("line", "code"), [("exit 1", 0), ("echo x >>lib/util; exit 1", 2)])
 def test_after_a_failed_apply_only_what_no_task_has_reported_is_drift(pyplay, apply, line, code):
     apply(TREES["archive"], CHANGES["line"], {"shell": {"cmd": line, "chdir": APP}}, code=2)
     assert (drift := pyplay("drift")).code == code, drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 2)])
 @pytest.mark.parametrize("tree", TREES)
 def test_an_apply_of_the_settings_alone_leaves_no_drift_and_hides_no_edit(pyplay, apply, tree, by_hand, code):
@@ -390,6 +412,7 @@ def test_an_apply_of_the_settings_alone_leaves_no_drift_and_hides_no_edit(pyplay
     assert (drift := pyplay("drift")).code == code, drift.out
 
 
+@pytest.mark.full
 def test_the_files_of_a_submodule_count_one_by_one(pyplay, apply):
     git = "git -c user.name=a -c user.email=a@example.org -c protocol.file.allow=always"
     script = f"git clone -q app sub; cd app; {git} submodule -q add ../sub; {git} commit -qm sub"
@@ -401,6 +424,7 @@ def test_the_files_of_a_submodule_count_one_by_one(pyplay, apply):
     assert "changed files: sub/lib/util\n" in pyplay("drift").out
 
 
+@pytest.mark.full
 def test_an_edit_is_found_without_the_archive(pyplay, apply):
     apply({"unarchive": {"src": "{{ playbook_dir }}/app.tar", "dest": "{{ playbook_dir }}/host", "remote_src": True}})
     (pyplay.root / "app.tar").unlink()
@@ -410,6 +434,7 @@ def test_an_edit_is_found_without_the_archive(pyplay, apply):
     assert (drift.code, "changed files: app/main\n" in drift.out) == (2, True), drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("lockout", ["warn", "ignore"])
 @pytest.mark.parametrize("no_log", [True, False], ids=["no_log", "vault"])
 def test_a_secret_that_a_command_has_written_to_a_file_stays_hidden(pyplay, apply, no_log, lockout):
@@ -425,6 +450,7 @@ def test_a_secret_that_a_command_has_written_to_a_file_stays_hidden(pyplay, appl
     assert (drift.code, "Hunter2Zq" in drift.out + apply(*tasks, options=options)) == (2, False), drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("tree", ALL_TREES)
 def test_accepting_one_edit_of_a_tree_hides_no_other(pyplay, apply, tree):
     apply(ALL_TREES[tree])
@@ -437,12 +463,14 @@ def test_accepting_one_edit_of_a_tree_hides_no_other(pyplay, apply, tree):
     assert (drift.code, "lib/util" in drift.out, "main" in drift.out) == (2, True, False), drift.out
 
 
+@pytest.mark.full
 def test_a_line_that_is_no_longer_wanted_may_go_with_the_next_release(pyplay, apply):
     for line in "a=1", "a=2":
         apply(TREES["archive"], {"lineinfile": {"path": f"{APP}/main", "line": line}})
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("second", [["--prune"], []], ids=["at once", "later"])
 @pytest.mark.parametrize("place", [APP, APP + "{{ v }}"], ids=["in place", "beside it"])
 def test_the_prune_of_a_release_repeats_no_migration(pyplay, apply, place, second):
@@ -457,6 +485,7 @@ def test_the_prune_of_a_release_repeats_no_migration(pyplay, apply, place, secon
     assert (pyplay.root / "migrations").read_text() == "1\n2\n"
 
 
+@pytest.mark.full
 def test_undoing_only_the_later_task_leaves_no_drift(pyplay, apply):
     apply(TREES["checkout"])
     apply(TREES["checkout"], CHANGES["line"], {"command": {"cmd": "touch built", "chdir": APP}, "changed_when": False})
@@ -477,6 +506,7 @@ def test_an_apply_says_if_its_last_check_fails(pyplay, apply):
     assert "On localhost, the final state check failed" in out
 
 
+@pytest.mark.full
 def test_another_commit_can_be_accepted(pyplay, apply):
     first = subprocess.check_output(["git", "rev-parse", "HEAD"], cwd=pyplay.root / "app", text=True).strip()
     apply({"git": TREES["checkout"]["git"] | {"version": first}})
@@ -485,6 +515,7 @@ def test_another_commit_can_be_accepted(pyplay, apply):
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.full
 def test_the_last_of_very_many_files_still_counts(pyplay, apply):
     apply(CHANGES["all modes"], {"shell": {"cmd": "umask 22; seq 1000 6100 | xargs touch", "chdir": APP}})
     assert (drift := pyplay("drift")).code == 0, drift.out

@@ -31,6 +31,7 @@ def copy(name: str, content: str = "x", **keywords: Any) -> dict[str, Any]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_undo_last_never_takes_an_older_run(pyplay: Any) -> None:
     apply(pyplay, copy("shop"), copy("blog"))
     apply(pyplay, copy("shop"), words=("--prune",))
@@ -42,6 +43,7 @@ def test_undo_last_never_takes_an_older_run(pyplay: Any) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_undo_last_spares_another_project_below_the_same_ledger(pyplay: Any) -> None:
     top = pyplay.root
     apply(pyplay, copy("made"))
@@ -57,6 +59,7 @@ def test_undo_last_spares_another_project_below_the_same_ledger(pyplay: Any) -> 
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_diff_shows_what_undo_and_destroy_change_but_no_secret(pyplay: Any) -> None:
     vaulted = encrypt(b"token: vaulted-word\n", VaultSecret("default", b"pw"))
     pyplay.write({"adopted": "theirs\n", "lines": "first\n", "vault.yml": vaulted, "pw": "pw"})

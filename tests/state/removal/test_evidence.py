@@ -31,6 +31,7 @@ def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_configuration_is_evidence(pyplay):
     conditions = {
         "configured": ("on", Reason.NOT_DECLARED),
@@ -69,6 +70,7 @@ def test_the_kind_of_machine_selects_configuration(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("ignored")
 @pytest.mark.parametrize(
     ("play", "missing"),
     [
@@ -90,6 +92,7 @@ def test_a_list_that_was_not_loaded_is_not_empty(pyplay, play, missing):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_host_leaves_a_play_only_in_the_same_complete_inventory(pyplay):
     both = "-ihosts", "-igroups.sh"
     pyplay.write({"hosts": "a\n", "groups.sh": """#!/bin/sh\necho '{"web": ["a"], "_meta": {"hostvars": {}}}'"""})
@@ -109,6 +112,7 @@ def test_a_host_leaves_a_play_only_in_the_same_complete_inventory(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_limit_retires_nothing(pyplay):
     grouping = {"tasks": [{"group_by": {"key": "all_up"}}, {"set_fact": {"ready": True}}]}
     loops = {
@@ -125,6 +129,7 @@ def test_a_limit_retires_nothing(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_limit_that_leaves_the_play_whole_changes_nothing(pyplay):
     task = copy("{{ inventory_hostname }}{{ item }}", loop="{{ ansible_play_hosts }}")
     write(pyplay, {"name": "Web", "hosts": "a,b", "tasks": [task]})
@@ -164,6 +169,7 @@ def test_a_role_that_is_listed_twice_hides_no_orphan(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_include_that_is_switched_off_asks_for_nothing(pyplay):
     pyplay.write({"more.yml": json.dumps([copy("{{ inventory_hostname }}")])})
     write(pyplay, {"tasks": [{"include_tasks": "more.yml", "when": "inventory_hostname in wanted"}]})
@@ -172,6 +178,7 @@ def test_an_include_that_is_switched_off_asks_for_nothing(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_nothing_is_pruned_where_the_apply_has_skipped_a_change(pyplay):
     write(pyplay, {"tasks": [copy("old")]})
     apply(pyplay, "-ia,")
@@ -185,6 +192,7 @@ WANT = {"set_fact": {"wanted": True}}
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("handler")
 @pytest.mark.parametrize(
     ("play", "missing"),
     [
@@ -211,6 +219,7 @@ def test_a_variable_that_the_hosts_state_has_left_unset_is_no_evidence(pyplay, p
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("roles/r/tasks-tasks/main.yml of the role r is missing")
 @pytest.mark.parametrize(
     ("lost", "missing"),
     [
@@ -240,6 +249,7 @@ def test_an_input_that_is_silently_missing_is_no_evidence(pyplay, lost, missing)
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_hosts_that_run_and_skip_a_looped_include_are_judged_apart(pyplay):
     """The new task in the include may have taken over a file, but only on the host that runs it."""
     include = {"include_tasks": "inner.yml", "loop": ["{{ probe.ping }}"], "when": "inventory_hostname in probe.ping"}
@@ -282,6 +292,7 @@ def keyed(name, key="item.name", **keywords):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("state", ["ansible_facts.hostname", "probe.stat.exists", "lookup('pipe', 'echo x')"])
 def test_state_that_only_fills_an_item_keeps_no_other(pyplay, state):
     def project(*names):
@@ -317,6 +328,7 @@ def test_state_that_only_fills_an_item_keeps_no_other(pyplay, state):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_state_in_an_item_keeps_what_it_selects_or_names(pyplay):
     variables = """
         rows: [{name: b, wanted: "{{ probe.stat.exists }}", deep: {wanted: "{{ probe.stat.exists }}"}}]

@@ -208,6 +208,7 @@ def test_the_setting_cannot_confirm_everything(pyplay):
     assert (done.code, "on the command line" in done.err) == (5, True), done
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("words", [("plan", "--prune"), ("plan",), ("destroy", "--check")])
 def test_the_one_suggested_command_removes_all_that_is_safe(pyplay, words):
@@ -220,6 +221,7 @@ def test_the_one_suggested_command_removes_all_that_is_safe(pyplay, words):
     assert files(pyplay) == {"adjusted": "x", "table": "theirs\n"}
 
 
+@pytest.mark.full
 @long
 def test_no_command_is_suggested_that_would_lack_a_variable(pyplay):
     adopt(pyplay, copy("a"))
@@ -228,6 +230,7 @@ def test_no_command_is_suggested_that_would_lack_a_variable(pyplay):
     assert ("add --prune-existing '*' to `pyplay apply`" in said, "Zq7canary" in said) == (True, False)
 
 
+@pytest.mark.full
 @long
 def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pyplay):
     tasks = [copy("a", notify="Reload"), copy("b"), lines("info root")]
@@ -247,6 +250,7 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
     assert files(pyplay) == before
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize(("task", "options"), [({"no_log": True}, {}), ({}, {"mode": "0600"})])
 def test_the_text_of_a_secret_or_private_line_is_not_shown(pyplay, task, options):
@@ -256,6 +260,7 @@ def test_the_text_of_a_secret_or_private_line_is_not_shown(pyplay, task, options
     assert (len(advice(said)), "Zq7canary" in said) == (1, False), said
 
 
+@pytest.mark.full
 @long
 def test_the_removal_of_a_line_does_not_make_its_neighbours_secret(pyplay):
     private = {"ping": {}, "no_log": True}
@@ -265,6 +270,7 @@ def test_the_removal_of_a_line_does_not_make_its_neighbours_secret(pyplay):
         assert removed in apply(pyplay, "--prune-existing=Table").split()
 
 
+@pytest.mark.full
 @long
 def test_a_name_takes_only_orphans_that_are_as_the_last_apply_found_them(pyplay):
     def sites(*names):
@@ -280,6 +286,7 @@ def test_a_name_takes_only_orphans_that_are_as_the_last_apply_found_them(pyplay)
     assert files(pyplay) == {"stays": "x", "edited": "by hand"}
 
 
+@pytest.mark.full
 @long
 def test_the_setting_acts_only_in_a_prune_and_what_it_cannot_take_is_no_work(pyplay):
     pyplay.write({"ansible.cfg": "[pyplay]\nprune_existing = goes, edited\n"})
@@ -294,6 +301,7 @@ def test_the_setting_acts_only_in_a_prune_and_what_it_cannot_take_is_no_work(pyp
     apply(pyplay, "--prune")
 
 
+@pytest.mark.full
 @long
 def test_a_left_resource_is_pruned_after_ledger_own(pyplay):
     adopt(pyplay, copy("a", notify="Reload"))
@@ -309,6 +317,7 @@ def login(password, mode="0644"):
     return {"name": "File", "copy": file}, lines(f"password {password}", regexp="^password ")
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("modes", [("0644", "0644"), ("0600", "0600"), ("0644", "0600")])
 def test_a_prune_does_not_restore_the_playbooks_own_earlier_values(pyplay, modes):
@@ -339,6 +348,7 @@ def test_neither_does_it_restore_one_that_release_0_9_saved_as_the_original(monk
     assert (removal.changes, decided.changes) == (True, is_restored)
 
 
+@pytest.mark.full
 @long
 def test_an_undo_restores_them(pyplay):
     adopt(pyplay, *login("old"))
@@ -348,6 +358,7 @@ def test_an_undo_restores_them(pyplay):
     assert files(pyplay) == {"login": "old", "table": "password old\n"}
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("is_imported", [False, True])
 def test_what_the_first_apply_overwrote_is_restored_unless_it_is_named(pyplay, is_imported):
@@ -365,6 +376,7 @@ def test_what_the_first_apply_overwrote_is_restored_unless_it_is_named(pyplay, i
 INVENTORY = "[web]\nweb1\n[db]\ndb1\n[all:vars]\nansible_connection=local\n"
 
 
+@pytest.mark.gate_cases("include")
 @long
 @pytest.mark.parametrize(
     "task",
@@ -403,6 +415,7 @@ def test_a_host_that_has_left_its_group_is_pruned_under_a_limit_unless_a_task_ma
     assert ("a" in files(pyplay), "--limit excludes some hosts" in said) == (has_regrouped, has_regrouped), said
 
 
+@pytest.mark.full
 @long
 def test_destroy_takes_patterns_and_names(pyplay):
     pyplay.write({"t/found": "x", "t/named": "x", "t/adjusted": "x"})
@@ -421,6 +434,7 @@ def test_destroy_takes_patterns_and_names(pyplay):
     assert destroy("--force", "--only=localhost:*") == ["adjusted"]
 
 
+@pytest.mark.full_cases("True")
 @long
 @pytest.mark.parametrize("is_saved", [False, True])
 def test_a_host_that_has_left_the_inventory_is_destroyed_only_by_its_name(pyplay, is_saved):

@@ -49,6 +49,7 @@ def take_calls(pyplay):
     return calls
 
 
+@pytest.mark.full
 def test_every_command_finds_the_same_orphan(pyplay):
     write(pyplay, {"tasks": [PEOPLE]})
     configure(pyplay, people=["ann", "bob"])
@@ -62,6 +63,7 @@ def test_every_command_finds_the_same_orphan(pyplay):
     assert files(pyplay) == ["ann"]
 
 
+@pytest.mark.full
 def test_a_deleted_item_is_pruned_whatever_its_task_reads(pyplay):
     pyplay.write({
         "lookup_plugins/listed.py": LOOKUP,
@@ -93,6 +95,7 @@ def test_a_deleted_item_is_pruned_whatever_its_task_reads(pyplay):
     ]
 
 
+@pytest.mark.full
 def test_a_key_that_is_read_after_a_local_command_is_pruned(pyplay):
     def key(name, person, **loop):
         arguments = {"path": f"{{{{ playbook_dir }}}}/t/{name}", "create": True}
@@ -151,6 +154,7 @@ FORCED = {
 }
 
 
+@pytest.mark.gate_cases("condition")
 @pytest.mark.parametrize("tasks", FORCED.values(), ids=FORCED)
 def test_switching_force_off_removes_nothing(pyplay, tasks):
     pyplay.write({
@@ -166,6 +170,7 @@ def test_switching_force_off_removes_nothing(pyplay, tasks):
     assert "forced" in files(pyplay)
 
 
+@pytest.mark.full
 def test_an_undecided_loop_counts_with_its_present_items(pyplay):
     people = "{{ lookup('file', 'people').split() }}"
     tasks = [
@@ -195,6 +200,7 @@ def test_an_item_may_hold_a_lookup_that_is_not_repeated(pyplay):
     check(judged(pyplay, "-ia,"), {"bob": GONE})
 
 
+@pytest.mark.full
 def test_hosts_are_judged_apart_and_within_the_limit(pyplay):
     write(pyplay, {"tasks": [copy("{{ inventory_hostname }}.{{ item }}", loop="{{ people | same }}")]})
     configure(pyplay, people=["ann", "bob"])
@@ -256,6 +262,7 @@ def test_no_side_effect_is_repeated(pyplay):
     assert not (pyplay.root / "secrets/bob").exists()
 
 
+@pytest.mark.full
 def test_a_revision_is_planned_once_and_only_for_a_doubt(pyplay):
     counting = FILTER.replace("value: value", "value: print('plan', file=open('calls', 'a'), flush=True) or value")
 
@@ -288,6 +295,7 @@ def test_the_doubt_stays_without_the_revision(pyplay):
     check(judged(pyplay, "-ia,"), {"bob": DOUBT})
 
 
+@pytest.mark.full
 def test_the_secrets_of_a_revision_stay_hidden(pyplay):
     def encrypt(password, token):
         pyplay.write({"password": password, "secret.yml": f"token: {token}"})

@@ -50,6 +50,7 @@ def found(pyplay):
     (pyplay.root / "found").chmod(0o640)
 
 
+@pytest.mark.gate_cases("one task changes a file, and the other is renamed")
 @pytest.mark.parametrize(("before", "after"), EDITS.values(), ids=EDITS)
 def test_the_claims_come_back(pyplay, before, after):
     apply(pyplay, before, "1")
@@ -59,6 +60,7 @@ def test_the_claims_come_back(pyplay, before, after):
     assert claims(pyplay) == expected
 
 
+@pytest.mark.full
 def test_drift_sees_an_edit_after_the_undo_of_a_rename(pyplay):
     apply(pyplay, [FOUND], "1")
     apply(pyplay, [FOUND | {"name": "New"}], "2")

@@ -25,6 +25,7 @@ EDITS = {  # by checkout: what is done by hand, and the hook that this leaves
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_destroy_leaves_the_checkouts_with_hooks_of_their_own(pyplay):
     root = pyplay.root
     environ = {"GIT_CONFIG_GLOBAL": f"{root}/gitconfig", "GIT_TEMPLATE_DIR": f"{root}/template"}

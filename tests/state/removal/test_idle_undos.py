@@ -33,6 +33,7 @@ def apply(site, value, *options):
     return max(re.findall(r"\d{8}-\d{6}-\w+", site("runs", "applied").out))
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("options", "words"),
     [
@@ -56,6 +57,7 @@ def test_an_undo_on_hosts_that_the_run_left_alone_fails(site):
     assert (done.code, f"run {run} changed no resource on the selected hosts" in done.out) == (2, True), done
 
 
+@pytest.mark.full
 def test_an_undo_succeeds_if_the_changes_are_reverted_already(site):
     run = apply(site, "bad")
     site.write({"b.conf": "good"})
@@ -63,6 +65,7 @@ def test_an_undo_succeeds_if_the_changes_are_reverted_already(site):
     assert [site(*UNDO, run, "--limit", limit).code for limit in limits] == [0, 0, 0, 0]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("task", "code"),
     [

@@ -50,6 +50,7 @@ def test_an_interrupted_destroy_can_be_undone(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_undo_of_the_repeated_command_points_to_the_interrupted_one(pyplay):
     interrupt_destroy(pyplay)
     interrupted = pyplay("runs", "applied").out.splitlines()[-1].split()[0]
@@ -60,6 +61,7 @@ def test_the_undo_of_the_repeated_command_points_to_the_interrupted_one(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_status_is_interrupted_until_the_destroy_is_repeated(pyplay):
     assert "To finish, rerun the command." in interrupt_destroy(pyplay)
     assert states(pyplay) == ["interrupted"]

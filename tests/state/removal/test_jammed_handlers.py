@@ -52,6 +52,7 @@ IN_ONE_RUN = {
 }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("plays", IN_ONE_RUN.values(), ids=IN_ONE_RUN)
 def test_the_last_handlers_run_again_after_the_prune(pyplay, plays):
     assert apply(pyplay, plays, "old").code == 0
@@ -80,6 +81,7 @@ EARLIER = {
 }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("plays", EARLIER.values(), ids=EARLIER)
 def test_an_earlier_failure_prunes_nothing_and_names_the_command_that_goes_on(pyplay, plays):
     assert apply(pyplay, plays, "old").code == 0
@@ -92,6 +94,7 @@ def test_an_earlier_failure_prunes_nothing_and_names_the_command_that_goes_on(py
     assert files(pyplay) == ["new"]
 
 
+@pytest.mark.full
 def test_a_later_plan_that_fails_at_the_check_names_the_command_again(pyplay):
     plays = [play(tasks=[FILE, TEST | {"check_mode": False, "changed_when": False}])]
     pyplay.write({"one/old.conf": "other\n"})
@@ -101,6 +104,7 @@ def test_a_later_plan_that_fails_at_the_check_names_the_command_again(pyplay):
     assert all(f"--only localhost:path:{pyplay.root}/one/old.conf\n" in each for each in said), said
 
 
+@pytest.mark.full
 def test_other_hosts_keep_their_orphans_while_a_handler_still_fails(pyplay):
     plays = [play(hosts="all", handlers=[CHECK | {"when": "inventory_hostname == 'one'"}, RELOAD])]
     apply(pyplay, plays, "old")
@@ -116,6 +120,7 @@ def test_other_hosts_keep_their_orphans_while_a_handler_still_fails(pyplay):
     assert states(pyplay) == {"one": ["ok"], "two": ["ok"]}
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("is_broken", [False, True])
 def test_what_no_undo_brings_back_waits_for_the_handler(pyplay, is_broken):
     large = {"copy": {"dest": DIRECTORY + "/data/large", "src": "large"}}
@@ -137,6 +142,7 @@ def test_a_failed_handler_on_a_host_without_orphans_prunes_nothing(pyplay):
     assert files(pyplay, "two") == ["new", "old"]
 
 
+@pytest.mark.full
 def test_a_saved_plan_is_pruned_and_undone(pyplay):
     apply(pyplay, [play()], "old")
     pyplay.write({"site.yml": json.dumps([play(vars={"file": "new"})])})

@@ -94,6 +94,7 @@ def leave_rule(pyplay, cause):
 CAUSES = ["existed", "overwritten", "edited", "doubt", "existed and doubt"]
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("cause", CAUSES)
 def test_every_prune_fails_until_the_suggested_command_has_removed_the_access(pyplay, cause):
@@ -107,6 +108,7 @@ def test_every_prune_fails_until_the_suggested_command_has_removed_the_access(py
     assert (prune(pyplay).code, file.exists(), (pyplay.root / "t/other").exists()) == (0, False, True)
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("cause", ["overwritten", "doubt"])
 def test_forgetting_the_access_ends_the_failure(pyplay, cause):
@@ -115,6 +117,7 @@ def test_forgetting_the_access_ends_the_failure(pyplay, cause):
     assert (prune(pyplay).code, file.exists()) == (0, True)
 
 
+@pytest.mark.full
 @long
 def test_access_that_was_removed_manually_or_is_declared_again_is_not_reported(pyplay):
     file = leave_rule(pyplay, "existed")
@@ -126,6 +129,7 @@ def test_access_that_was_removed_manually_or_is_declared_again_is_not_reported(p
     assert prune(pyplay).code == 0
 
 
+@pytest.mark.full
 @long
 def test_neither_is_access_that_a_command_of_the_same_apply_removes(pyplay):
     file = leave_rule(pyplay, "existed")
@@ -134,6 +138,7 @@ def test_neither_is_access_that_a_command_of_the_same_apply_removes(pyplay):
     assert done.code == 0, done
 
 
+@pytest.mark.full
 @long
 def test_the_apply_counts_as_a_success_and_a_saved_plan_reports_the_access_too(pyplay):
     leave_rule(pyplay, "existed")
@@ -142,6 +147,7 @@ def test_the_apply_counts_as_a_success_and_a_saved_plan_reports_the_access_too(p
     assert (pyplay("apply", "p.plan").code, pyplay("status", "-ilocalhost,").code) == (2, 0)
 
 
+@pytest.mark.full
 @long
 def test_a_task_that_is_not_selected_or_has_destroy_false_leaves_no_orphan(pyplay):
     kept = rule("bob", vars={"pyplay_lifecycle": {"destroy": False}}) | {"name": "Kept"}
@@ -152,6 +158,7 @@ def test_a_task_that_is_not_selected_or_has_destroy_false_leaves_no_orphan(pypla
     assert done.code == 0, done
 
 
+@pytest.mark.gate_cases("look0-not found.stat.exists-0")
 @long
 @pytest.mark.parametrize(
     ("look", "condition", "code"),
@@ -169,6 +176,7 @@ def test_a_task_that_only_the_host_keeps_from_running_leaves_no_orphan(pyplay, l
     assert (done.code, (pyplay.root / "t/sudoers.d/ann").exists()) == (code, True), done
 
 
+@pytest.mark.full
 @long
 def test_neither_does_a_line_whose_file_a_task_now_writes(pyplay):
     pyplay.write({"t/sudoers.d/ann": "ann ALL=(ALL) ALL\n"})
@@ -179,6 +187,7 @@ def test_neither_does_a_line_whose_file_a_task_now_writes(pyplay):
     assert (done.code, (pyplay.root / "t/sudoers.d/ann").read_text()) == (0, "ann ALL=(ALL) ALL\n"), done
 
 
+@pytest.mark.full
 @long
 def test_neither_does_a_limit(pyplay):
     pyplay.write({"hosts": "web1\nweb2\n", "t/sudoers.d/.keep": ""})
@@ -189,6 +198,7 @@ def test_neither_does_a_limit(pyplay):
         assert done.code == 0, done
 
 
+@pytest.mark.full
 @long
 def test_access_without_a_way_to_remove_it_gets_no_command_that_would_fail(pyplay):
     declaration = {"opening": {"kind": "firewalld_rule", "identity": ["port"]}}

@@ -32,6 +32,7 @@ def left_by_a_prune(pyplay, *words):
     return apply(pyplay, "--prune", *words)
 
 
+@pytest.mark.full
 def test_later_plans_count_them_until_they_are_removed(pyplay):
     said = left_by_a_prune(pyplay)
     later = pyplay("plan", "site.yml", "--prune", "--with-data", "--detailed-exitcode")
@@ -53,6 +54,7 @@ def test_later_plans_count_them_until_they_are_removed(pyplay):
     assert pyplay("ledger", "list").out.count("pre-existing localhost:") == 2
 
 
+@pytest.mark.full
 def test_they_go_only_when_forced_and_can_be_forgotten(pyplay):
     said = left_by_a_prune(pyplay, "-v")
     for words in (["--with-data"], [f"--only=localhost:path:{pyplay.root}/t/found"]):
@@ -62,6 +64,7 @@ def test_they_go_only_when_forced_and_can_be_forgotten(pyplay):
     assert (pyplay("ledger", "list").out, len(list(pyplay.root.glob("t/[a-z]*")))) == ("", 4)
 
 
+@pytest.mark.full
 def test_a_task_takes_them_up_again_and_keeps_an_edit_as_the_original(pyplay):
     left_by_a_prune(pyplay)
     play(pyplay, copy("found"), copy("edited"), DIRECTORY, LINE)
@@ -91,6 +94,7 @@ def with_databases(pyplay, *names):
     play(pyplay, *[copy("conf")] * bool(names), {"database": {"name": "{{ item }}"}, "loop": names})
 
 
+@pytest.mark.full
 def test_data_goes_when_that_is_allowed_later_and_does_not_come_back(pyplay):
     with_databases(pyplay, "shop", "blog")
     apply(pyplay)

@@ -21,6 +21,7 @@ RESOURCES = """
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("another spelling")
 @pytest.mark.parametrize(
     ("before", "after", "left"),
     [

@@ -24,6 +24,7 @@ STATUS = "status", "-i", "localhost,", "--exit-code"
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_handlers_run_once_after_the_removals_and_missing_ones_are_named(pyplay):
     write(pyplay, ["a", "b", "c"], [RELOAD, TELL])
     pyplay(*APPLY)
@@ -38,6 +39,7 @@ def test_handlers_run_once_after_the_removals_and_missing_ones_are_named(pyplay)
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_handler_that_fails_after_a_prune_stays_pending(pyplay):
     write(pyplay, ["a", "b"], [RELOAD, TELL])
     pyplay(*APPLY)
@@ -53,6 +55,7 @@ def test_a_handler_that_fails_after_a_prune_stays_pending(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_handler_that_its_condition_skips_says_so(pyplay):
     for sites in ["a", "b"], ["a"]:
         write(pyplay, sites, [TELL | {"when": "log is not defined"}], ["Tell"])
@@ -61,6 +64,7 @@ def test_a_handler_that_its_condition_skips_says_so(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_removal_counts_as_a_change_in_the_registered_result_of_its_task(pyplay):
     names = ["sites", "emptied", "included", "untouched"]
     handlers = [TELL | {"name": name, "listen": "Tell", "when": f"{name} is changed"} for name in names]
@@ -78,6 +82,7 @@ def test_a_removal_counts_as_a_change_in_the_registered_result_of_its_task(pypla
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_pending_handler_whose_variable_is_gone_names_the_way_out(pyplay):
     handlers = [TELL | {"when": "made is changed"}]
     write(pyplay, ["a"], handlers, ["Tell"])
@@ -103,6 +108,7 @@ def test_a_destroy_takes_pending_handlers_out_of_the_status(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("at_once", [True, False])
 def test_the_handlers_of_an_undo_run_at_once_or_in_the_next_apply(pyplay, at_once):
     handlers = [RELOAD | {"when": "made is changed"}, TELL]
@@ -123,6 +129,7 @@ def status_of(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("first", [(), ("--run-handlers",)], ids=["left", "failed"])
 def test_a_repeated_undo_runs_the_handlers_that_are_still_pending(pyplay, first):
     for sites in (["a", "b"], ["a", "c"]):
@@ -141,6 +148,7 @@ def test_a_repeated_undo_runs_the_handlers_that_are_still_pending(pyplay, first)
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(("task", "cause"), [({"fail": {}}, None), ({"command": "touch it"}, "Revert: Last")])
 def test_the_handlers_of_a_repeated_undo_end_no_other_alarm(pyplay, task, cause):
     tasks = [
@@ -162,6 +170,7 @@ def test_the_handlers_of_a_repeated_undo_end_no_other_alarm(pyplay, task, cause)
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_handlers_of_a_single_removal_run_in_the_next_apply(pyplay):
     write(pyplay, ["a", "b"], [RELOAD, TELL])
     pyplay(*APPLY)
@@ -179,6 +188,7 @@ def compiling(pyplay, task, rules):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_emptied_file_goes_after_the_handlers_of_its_lines(pyplay):
     task = {"lineinfile": {"path": "rules", "line": "{{ item }}", "create": True}}
     assert [compiling(pyplay, task, rules).code for rules in (["a", "b"], ["b"], [], [])] == [0] * 4
@@ -186,6 +196,7 @@ def test_an_emptied_file_goes_after_the_handlers_of_its_lines(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_handler_that_needs_a_pruned_file_fails_only_once(pyplay):
     task = {"copy": {"dest": "./rules", "content": "{{ item }}"}}
     first, pruning, later = (compiling(pyplay, task, rules) for rules in (["a"], [], []))

@@ -63,6 +63,7 @@ def server(pyplay):
     return pyplay
 
 
+@pytest.mark.full
 @long
 def test_a_rollback_names_the_data_that_a_prune_deleted(server):
     declarations = {"account": {**DECLARATIONS["account"], "undo": {**REMOVE, "data": True}}}
@@ -77,6 +78,7 @@ def test_a_rollback_names_the_data_that_a_prune_deleted(server):
     assert "the data of account ann, because the release deleted it." in done.out
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("is_grant_dropped_first", [False, True])
 def test_a_grant_goes_with_its_account_and_only_then(server, is_grant_dropped_first):
@@ -93,6 +95,7 @@ def test_a_grant_goes_with_its_account_and_only_then(server, is_grant_dropped_fi
     assert names(server) == ["ann", "ann.read"]
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("command", [("undo", "last"), ("rollback",)])
 def test_a_new_grant_is_revoked_with_its_new_account_and_otherwise_named(server, command):
@@ -121,6 +124,7 @@ module.exit_json(changed=new != old)
 """
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize(("flags", "code"), [({}, 0), ({"flags": "superuser"}, 2)])
 def test_a_rollback_names_a_privilege_that_the_revisions_task_does_not_revoke(server, flags, code):
@@ -138,6 +142,7 @@ def test_a_rollback_names_a_privilege_that_the_revisions_task_does_not_revoke(se
         assert server("rollback", "--auto-approve").code == 2
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("existed", [False, True])
 def test_a_cron_file_goes_with_its_last_job_and_returns_with_it(pyplay, existed):
@@ -158,6 +163,7 @@ def test_a_cron_file_goes_with_its_last_job_and_returns_with_it(pyplay, existed)
     assert {name: (pyplay.root / "t" / name).read_text() for name in "abc"} == before
 
 
+@pytest.mark.gate_cases("False-ann")
 @long
 @pytest.mark.parametrize(("no_log", "name"), [(False, "ann"), (True, "********")])
 def test_the_error_of_a_removal_is_shown_without_its_secrets(server, no_log, name):
@@ -199,6 +205,7 @@ def test_an_empty_git_setting_is_not_missing(tmp_path, scope):
     assert found == [False, False, True]
 
 
+@pytest.mark.full
 @long
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE_COLLECTIONS"), reason="PYPLAY_ORACLE_COLLECTIONS is not set")
 def test_a_destroy_removes_new_settings_and_keeps_those_that_were_empty(pyplay):
@@ -215,6 +222,7 @@ def test_a_destroy_removes_new_settings_and_keeps_those_that_were_empty(pyplay):
         assert ("empty" in text, "new" in text) == (True, False)
 
 
+@pytest.mark.full
 @long
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE_COLLECTIONS"), reason="PYPLAY_ORACLE_COLLECTIONS is not set")
 @pytest.mark.parametrize(("no_log", "by_hand"), [(False, ""), (True, ""), (False, "eve:x\n")])
@@ -247,6 +255,7 @@ ED25519, RSA = "db ssh-ed25519 AAAAC3Nz", "db ssh-rsa AAAAB3Nz"
 OTHERS = "web ssh-ed25519 AAAAC3Ny\n@revoked db ssh-dss AAAAB3Nx\n"
 
 
+@pytest.mark.full
 @long
 @pytest.mark.parametrize("has_existed", [False, True])
 @pytest.mark.parametrize(("key", "is_hashed"), [(ED25519, False), (ED25519, True), (f"{ED25519}\n{RSA}", False)])

@@ -23,6 +23,7 @@ def row(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_restored_file_counts_as_changed_until_it_is_loaded(pyplay):
     pyplay.write({"site.yml": PLAY + RULES})
     assert [pyplay(*APPLY, "-e", f"port={port}").code for port in "12"] == [0, 0]
@@ -36,6 +37,7 @@ def test_a_restored_file_counts_as_changed_until_it_is_loaded(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_file_that_was_put_back_by_hand_is_still_loaded(pyplay):
     task = '    - {copy: {dest: "{{ playbook_dir }}/conf", content: "{{ port }}"}, notify: Restart}\n'
     pyplay.write({"site.yml": PLAY + RULES + task + "  handlers:\n    - {name: Restart, shell: cat conf >>running}\n"})
@@ -48,6 +50,7 @@ def test_a_file_that_was_put_back_by_hand_is_still_loaded(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_command_that_was_cut_off_is_named_until_it_has_run(pyplay):
     stop = "[ -e migrated ] || { touch migrated; kill -TERM $(cat pid); sleep 20; }"
     pyplay.write({"site.yml": PLAY + f"    - {{name: Migrate, shell: '{stop}'}}\n"})
@@ -61,6 +64,7 @@ def test_a_command_that_was_cut_off_is_named_until_it_has_run(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_whole_undo_ends_the_failure_and_the_handler_of_its_run(pyplay):
     task = '    - {copy: {dest: "{{ playbook_dir }}/conf", content: "{{ word }}"}, notify: Restart}\n'
     pyplay.write({"site.yml": PLAY + task + "  handlers:\n    - {name: Restart, shell: grep good conf >running}\n"})
@@ -109,6 +113,7 @@ def test_a_hidden_resource_is_named_by_its_task_and_a_plain_one_by_itself(pyplay
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_change_that_was_never_loaded_is_not_owed_after_its_undo(pyplay):
     rules, load = RULES.splitlines(keepends=True)
     pyplay.write({"site.yml": PLAY + rules + "    - {shell: '[ {{ port }} = 1 ]', changed_when: false}\n" + load})
@@ -119,6 +124,7 @@ def test_a_change_that_was_never_loaded_is_not_owed_after_its_undo(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_release_that_its_successor_has_overwritten_is_no_drift(pyplay):
     pyplay.write({"site.yml": PLAY + "    - unarchive: {src: '{{ n }}.tar', dest: '{{ playbook_dir }}/home'}\n"})
     for number in (1, 2):
@@ -147,6 +153,7 @@ def pack_releases(pyplay, size):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_prune_of_an_old_release_repeats_no_migration(pyplay):
     pack_releases(pyplay, 1)
     pyplay.write(
@@ -158,6 +165,7 @@ def test_the_prune_of_an_old_release_repeats_no_migration(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_file_that_is_pruned_from_a_tree_is_owed_although_another_was_loaded(pyplay):
     tree = RULES.replace('rules", content: "{{ port }}"', 'tree/", src: source/').replace("rules >>", "tree/* >")
     pyplay.write({"site.yml": PLAY + tree, "source/a": "a", "source/b": "b"})
@@ -169,6 +177,7 @@ def test_a_file_that_is_pruned_from_a_tree_is_owed_although_another_was_loaded(p
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_undo_keeps_the_working_release_if_the_pruned_one_cannot_come_back(pyplay):
     pack_releases(pyplay, 1_100_000)
     pyplay.write({"site.yml": PLAY + RELEASE})
@@ -180,6 +189,7 @@ def test_an_undo_keeps_the_working_release_if_the_pruned_one_cannot_come_back(py
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_undo_of_a_destroy_owes_what_was_owed_before(pyplay):
     pyplay.write({"site.yml": PLAY + RULES})
     assert [pyplay(*APPLY, "-e", f"port={port}").code for port in "12"] == [0, 0]

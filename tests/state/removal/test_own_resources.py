@@ -65,6 +65,7 @@ def things(pyplay):
     return sorted(f"{server}/{path.name}" for server in ("one", "two") for path in (pyplay.root / server).iterdir())
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("by_environment", [False, True])
 def test_a_removal_goes_to_the_server_on_which_the_resource_was_created(pyplay, run, prune, by_environment):
     (pyplay.root / "one/shop").touch()
@@ -78,6 +79,7 @@ def test_a_removal_goes_to_the_server_on_which_the_resource_was_created(pyplay, 
     assert things(pyplay) == ["one/shop", "two/shop"]
 
 
+@pytest.mark.full
 def test_a_task_that_has_moved_to_another_server_removes_nothing_there(pyplay, prune):
     (pyplay.root / "one/shop").touch()
     prune(thing("two", task="Shop"))
@@ -86,6 +88,7 @@ def test_a_task_that_has_moved_to_another_server_removes_nothing_there(pyplay, p
     assert things(pyplay) == ["one/shop", "two/shop"]
 
 
+@pytest.mark.full
 def test_an_option_that_is_not_known_keeps_the_resource_unless_it_is_forced(pyplay, run, prune):
     assert "cannot be undone" in prune(thing("one", everywhere="yes"))
     assert "with the option everywhere" in prune()
@@ -94,6 +97,7 @@ def test_an_option_that_is_not_known_keeps_the_resource_unless_it_is_forced(pypl
     assert things(pyplay) == []
 
 
+@pytest.mark.full
 def test_each_item_of_a_list_is_removed_by_itself_if_the_task_has_created_it(pyplay, prune):
     (pyplay.root / "one/a").touch()
     prune(thing("one", "a,b,c,d"))
@@ -103,6 +107,7 @@ def test_each_item_of_a_list_is_removed_by_itself_if_the_task_has_created_it(pyp
     assert things(pyplay) == ["one/a"]
 
 
+@pytest.mark.gate_cases("destroy")
 @pytest.mark.parametrize("command", [("destroy", "site.yml"), ("undo", "last"), ()], ids=["destroy", "undo", "prune"])
 def test_a_file_that_a_command_has_written_gets_no_wider_mode(pyplay, run, prune, command):
     paths = ["etc/key", "one/key", "two/key", "etc/old", "two/old", "etc/untouched"]
@@ -132,6 +137,7 @@ def test_the_file_of_a_commands_creates_is_named_even_if_it_existed_before(pypla
     assert sorted(named) == (["gone.", "skipped.", "stays."] if destroys else ["gone."])
 
 
+@pytest.mark.full
 def test_a_prune_names_once_what_removed_commands_and_their_handlers_have_created(prune):
     def command(name, **keywords):
         return {"name": name, "shell": {"cmd": f"touch ROOT/etc/{name}", "creates": f"ROOT/etc/{name}"}, **keywords}

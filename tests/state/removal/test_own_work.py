@@ -15,6 +15,7 @@ def play(pyplay, *tasks):
     write(pyplay, {"hosts": "localhost", "tasks": tasks})
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("is_undecided", [False, True])
 @pytest.mark.parametrize(
     "edit", [{"lineinfile": {"line": "server=a"}}, {"blockinfile": {"block": "server=a"}}], ids=["line", "block"]
@@ -54,6 +55,7 @@ def release(pyplay, number, archive):
     play(pyplay, {"name": "Unpack", "unarchive": {"src": archive, "dest": TOP, "extra_opts": ["--no-same-owner"]}})
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("options", [(), ("--prune",)], ids=["apply", "prune"])
 @pytest.mark.parametrize("archive", ["app.tar", "app-{}.tar"])
 def test_an_archive_that_was_upgraded_in_place_goes_apart_from_a_manual_edit(pyplay, archive, options):
@@ -65,6 +67,7 @@ def test_an_archive_that_was_upgraded_in_place_goes_apart_from_a_manual_edit(pyp
     assert (done.code, [path.name for path in pyplay.root.glob("t/[a-z]*")]) == (0, ["edited"]), done
 
 
+@pytest.mark.full
 def test_files_that_no_longer_exist_take_one_line(pyplay):
     pyplay.write({"t/old/.keep": ""})
     play(pyplay, copy("old/{{ item }}", loop=list(range(30))) | {"name": "Files"})

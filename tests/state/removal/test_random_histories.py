@@ -360,6 +360,7 @@ class History(RuleBasedStateMachine):
         self.check_nothing_is_left(stack, set())
 
 
+@pytest.mark.gate_cases("1")
 @pytest.mark.parametrize("number", seeds(range(2), fresh=15))
 def test_random_histories(number):
     limits = settings(

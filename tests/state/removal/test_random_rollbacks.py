@@ -186,6 +186,7 @@ class Team:
         self.require(not stale, f"These changed after the last restart: {', '.join(stale)}")
 
 
+@pytest.mark.gate_cases("99")
 @pytest.mark.needs("git")
 @pytest.mark.parametrize("seed", seeds([0, 11, 18, 20, 35, 57, 85, 99], 100))
 def test_a_rollback_leaves_the_hosts_as_they_were_before_the_release(pyplay, seed):

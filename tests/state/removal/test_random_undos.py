@@ -65,6 +65,7 @@ def managed(root):
     }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("seed", seeds([*range(8), 850082, 850120, 9420025, 9420190], 200))
 def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     def run(tasks, *words, renames=()):
@@ -188,6 +189,7 @@ def check_rollout(events, plays, drained):
             assert not serial or (number, host) in drained, f"{host} restarts while it is in service"
 
 
+@pytest.mark.gate_cases("0")
 @pytest.mark.parametrize("seed", seeds(range(8), 100))
 def test_a_rolling_undo_leaves_the_fleet_as_it_was(pyplay, seed):
     def run(*words, failing=None):

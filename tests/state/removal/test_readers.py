@@ -78,6 +78,7 @@ OWN_SECRETS = {
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("command", COMMANDS)
 @pytest.mark.parametrize("case", OWN_SECRETS)
 def test_the_mode_returns_only_with_the_playbooks_earlier_text(pyplay, file, case, command):
@@ -89,6 +90,7 @@ def test_the_mode_returns_only_with_the_playbooks_earlier_text(pyplay, file, cas
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_mode_may_come_a_release_after_the_secret(pyplay, file):
     for tasks in [text(PUBLIC)], [text(SECRET)], [text(SECRET, mode="0600")]:
         release(pyplay, *tasks)
@@ -105,6 +107,7 @@ NEW_TASKS = {
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("command", COMMANDS)
 @pytest.mark.parametrize("case", NEW_TASKS)
 def test_the_mode_returns_if_the_content_does(pyplay, file, case, command):
@@ -115,6 +118,7 @@ def test_the_mode_returns_if_the_content_does(pyplay, file, case, command):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("prune")
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_secret_that_was_added_by_hand_stays_private(pyplay, file, command):
     release(pyplay)
@@ -125,6 +129,7 @@ def test_a_secret_that_was_added_by_hand_stays_private(pyplay, file, command):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_restored_secret_gets_its_own_mode(pyplay, file):
     file.write_text(SECRET)
     file.chmod(0o600)
@@ -134,6 +139,7 @@ def test_a_restored_secret_gets_its_own_mode(pyplay, file):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("is_edited", [False, True])
 def test_the_undo_of_a_prune_follows_the_same_rule(pyplay, file, is_edited):
     file.chmod(0o600)
@@ -146,6 +152,7 @@ def test_the_undo_of_a_prune_follows_the_same_rule(pyplay, file, is_edited):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file away")
 @pytest.mark.parametrize("content", [PUBLIC, SECRET])
 def test_the_former_owner_is_a_reader_too(pyplay, file, content):

@@ -28,6 +28,7 @@ def tree(pyplay: CommandLine) -> dict[str, str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
     pyplay.write({"t/adopted": "theirs", "t/lines": "a\n"})
     line = {"lineinfile": {"path": "t/lines", "line": "{{ item }}"}}
@@ -52,6 +53,7 @@ def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> None:
     pyplay.write({"t/log": ""})
     tasks = [copy("config", notify="restart"), {"command": "test -e fixed"}]
@@ -64,6 +66,7 @@ def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> N
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_task_that_is_skipped_because_it_is_done_keeps_its_resources(pyplay: CommandLine) -> None:
     pyplay.write({"t/other": "", "more.yml": json.dumps([copy("included")])})
     tasks = [
@@ -88,6 +91,7 @@ def test_a_task_that_is_skipped_because_it_is_done_keeps_its_resources(pyplay: C
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_idle_task_keeps_its_resources_however_it_is_rewritten(pyplay: CommandLine) -> None:
     def once(task: dict[str, Any]) -> dict[str, Any]:
         return task | {"when": "not probe.stat.exists"}
@@ -120,6 +124,7 @@ def test_an_idle_task_keeps_its_resources_however_it_is_rewritten(pyplay: Comman
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_resources_delegated_by_a_host_of_another_inventory_stay(pyplay: CommandLine) -> None:
     pyplay.write({"t/pool": ""})
     tasks = [{"lineinfile": {"path": "t/pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "lb"}]
@@ -131,6 +136,7 @@ def test_resources_delegated_by_a_host_of_another_inventory_stay(pyplay: Command
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_what_other_tasks_rely_on_is_not_pruned(pyplay: CommandLine) -> None:
     pyplay.write({"t/lines": "port 1\n"})
     line = {"lineinfile": {"path": "t/lines", "regexp": "^port", "line": "port 2"}}
@@ -155,6 +161,7 @@ def test_the_working_directory_of_a_command_is_not_pruned(pyplay: CommandLine) -
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_paths_that_only_the_host_could_resolve_are_not_pruned(pyplay: CommandLine) -> None:
     root = pyplay.root / "t"
     names = ("dots", "real/inner", "relative", "handler", "skipped", "unused")
@@ -176,6 +183,7 @@ def test_paths_that_only_the_host_could_resolve_are_not_pruned(pyplay: CommandLi
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("later", [[], [copy("found")]], ids=["unchanged since", "changed since"])
 def test_destroy_does_not_bring_back_drift_that_was_put_back(pyplay: CommandLine, later: list[Any]) -> None:
     for content in ("original", "by hand"):
@@ -195,6 +203,7 @@ MODE_FIRST = [{"file": {"path": "t/found", "mode": "0600"}}, copy("found", "orig
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("by_hand", "applies", "last_declared"),
     [
@@ -225,6 +234,7 @@ def test_drift_is_not_saved_as_the_original(
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_destroy_does_not_bring_back_a_file_that_appeared_by_hand(pyplay: CommandLine) -> None:
     absent = [{"file": {"path": "t/banned", "state": "absent"}}]
     apply(pyplay, absent)
@@ -236,6 +246,7 @@ def test_destroy_does_not_bring_back_a_file_that_appeared_by_hand(pyplay: Comman
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_destroy_reverts_a_file_and_a_line_that_undo_each_other(pyplay: CommandLine) -> None:
     found = {"same": "ours\n", "other": "theirs\n"}
     pyplay.write({f"t/{name}": text for name, text in found.items()})
@@ -248,6 +259,7 @@ def test_destroy_reverts_a_file_and_a_line_that_undo_each_other(pyplay: CommandL
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_destroy_restores_a_line_that_drifted_between_two_changes(pyplay: CommandLine) -> None:
     text = "a=0\n# BEGIN ANSIBLE MANAGED BLOCK\nb=0\n# END ANSIBLE MANAGED BLOCK\n"
     for found, value in ((text, 1), (text.replace("0", "by hand"), 2)):
@@ -277,6 +289,7 @@ def test_only_a_plan_that_asks_the_host_promises_a_removal(pyplay: CommandLine) 
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_published_modules_remove_only_what_they_added(pyplay: CommandLine) -> None:
     path = os.environ.get("PYPLAY_ANSIBLE_WHEEL") or pytest.skip("PYPLAY_ANSIBLE_WHEEL names no wheel of ansible")
     with zipfile.ZipFile(path) as wheel:

@@ -80,6 +80,7 @@ def missing(said: str, *texts: str) -> list[str]:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_new_identity_removes_the_old_resource_first_and_only_if_it_is_ours(site: Site) -> None:
     events = ("before_destroy", "after_destroy", "after_create")
     site.write(
@@ -106,6 +107,7 @@ def test_a_new_identity_removes_the_old_resource_first_and_only_if_it_is_ours(si
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site) -> None:
     healthy = {"postcondition": {"condition": "v != 2 or self.rc > 0", "error_message": "Sick."}}
     check = {"shell": "ls {{ d }}/all >> {{ d }}/../log", "changed_when": False, "lifecycle": healthy}
@@ -135,6 +137,7 @@ def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("strategy", ["linear", "graph"])
 def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> None:
     def watcher(name: str, *references: Any) -> dict[str, Any]:
@@ -173,6 +176,7 @@ def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> N
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_plain_run_leaves_the_trigger_of_a_value_to_the_apply(site: Site) -> None:
     site.write(task("value", "pyplay.builtin.data", {"input": "{{ v }}"}, {}), file("b", replace_triggered_by="value"))
     site.run(1)
@@ -181,6 +185,7 @@ def test_a_plain_run_leaves_the_trigger_of_a_value_to_the_apply(site: Site) -> N
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_trigger_outlasts_a_failed_apply_and_an_edit_stops_the_replacement(site: Site) -> None:
     breaks = {"shell": "cd {{ d }}; mv edit b; test ! -e broken", "changed_when": False}
     site.write(file("a", "{{ v }}"), breaks, file("b", replace_triggered_by="a"))
@@ -195,6 +200,7 @@ def test_a_trigger_outlasts_a_failed_apply_and_an_edit_stops_the_replacement(sit
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_only_a_tainted_resource_is_replaced_even_without_rules(site: Site) -> None:
     fails = {"events": "after_create", "actions": [{"command": "false"}]}
     rules: dict[str, Any] = {
@@ -214,6 +220,7 @@ def test_only_a_tainted_resource_is_replaced_even_without_rules(site: Site) -> N
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_actions_on_destroy_outlast_their_task_and_are_sealed(site: Site) -> None:
     fails = {"events": "before_destroy", "actions": [{"name": "Ask", "command": "test -e {{ d }}/../yes"}]}
     quoted = logs("before_destroy", "'{{ '{' }}{ 6 * 7 }} hunter{{ v }}' $(cat {{ self.dest }})")
@@ -232,6 +239,7 @@ def test_actions_on_destroy_outlast_their_task_and_are_sealed(site: Site) -> Non
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_protection_stops_replacements_and_tasks_that_no_plan_has_seen(site: Site) -> None:
     site.write(file("dbV", prevent_destroy=True), file("a"), file("b"))
     site.run(1)
@@ -245,6 +253,7 @@ def test_protection_stops_replacements_and_tasks_that_no_plan_has_seen(site: Sit
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_third_party_module_replaces_and_keeps_ignored_parts(site: Site) -> None:
     def queue(name: str, size: str, **rules: Any) -> dict[str, Any]:
         both = {"labels": {"A": "{{ v }}", "B": "{{ v }}"}, "groups": ["{{ v }}", "{{ v }}"]}
@@ -298,6 +307,7 @@ def test_references_templates_and_actions_are_checked_before_a_run(site: Site) -
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_under_graph_earlier_tasks_still_find_the_old_resource(site: Site) -> None:
     saves = task("Save", "copy", {"src": "{{ d }}/a1", "dest": "{{ d }}/saved", "remote_src": True}, {})
     reads = {"name": "Read", "command": "true", "loop": [1, 2, 3] * 5, "changed_when": False, "depends_on": []}
@@ -335,6 +345,7 @@ def test_the_actions_of_undecided_tasks_are_planned(site: Site) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_undoing_an_update_runs_no_action_on_destroy(site: Site) -> None:
     old, new = (file(name, "{{ v }}", action_trigger=logs("before_destroy", name)) for name in ("old", "new"))
     site.write(old, new | {"when": "v == 2"})
@@ -359,6 +370,7 @@ module.exit_json(changed=is_new, resources=[queue, {"kind": "path", "id": path, 
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("watched", "words", "rules", "seen"),
     [

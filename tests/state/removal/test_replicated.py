@@ -55,6 +55,7 @@ def run(pyplay, *words):
     return sorted(path.name for path in (pyplay.root / "accounts").iterdir()), done.out
 
 
+@pytest.mark.full
 def test_an_account_survives_a_new_primary_and_goes_with_its_last_task(pyplay, cluster):
     cluster(when="inventory_hostname == 'db1'")
     run(pyplay, *APPLY)
@@ -74,6 +75,7 @@ def test_a_prune_with_a_limit_keeps_what_the_new_primary_has_yet_to_declare(pypl
     assert run(pyplay, *APPLY, "--limit", "db1")[0] == ["shop"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("keywords", [{}, {"when": "inventory_hostname == 'db1'"}], ids=["all nodes", "the primary"])
 def test_a_node_is_destroyed_without_the_accounts_of_the_cluster(pyplay, cluster, keywords):
     cluster(**keywords)
@@ -85,12 +87,14 @@ def test_a_node_is_destroyed_without_the_accounts_of_the_cluster(pyplay, cluster
     assert "if the resource is replicated" in text
 
 
+@pytest.mark.full
 def test_what_each_host_has_for_itself_is_destroyed(pyplay, cluster):
     cluster(name="{{ inventory_hostname }}")
     run(pyplay, *APPLY)
     assert run(pyplay, *DESTROY, "--limit", "db1")[0] == ["db2"]
 
 
+@pytest.mark.full
 def test_what_is_not_declared_as_replicated_is_destroyed(pyplay, cluster):
     cluster(replicated=False)
     run(pyplay, *APPLY, "--limit", "db1")

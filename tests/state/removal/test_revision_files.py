@@ -63,6 +63,7 @@ def ignore_secrets(site):
     return {*ignored, "vars/linked.yml"}
 
 
+@pytest.mark.full
 def test_a_revision_has_an_ignored_file_only_if_the_apply_has_read_it(site):
     site.run.environ["PYPLAY_KEY"] = KEY
     unread = ignore_secrets(site)
@@ -98,6 +99,7 @@ def test_an_apply_reads_an_ignored_file_that_another_job_has_written_again(site)
     assert (site.run("apply", "../plan").code, site.files["a.secret"]) == (0, "read")
 
 
+@pytest.mark.full
 def test_applies_to_different_hosts_share_a_revision_that_gains_their_ignored_variables(site):
     site.run.write({".gitignore": "host_vars/\n", **{f"host_vars/{host}.yml": f"own: {host}1" for host in "abc"}})
     commit(site)
@@ -109,6 +111,7 @@ def test_applies_to_different_hosts_share_a_revision_that_gains_their_ignored_va
     assert site.files == {"a": "a1", "b": "b1"}
 
 
+@pytest.mark.full
 def test_the_ignored_variables_of_a_host_that_a_revision_never_reached_do_not_stop_its_rollback(site):
     site.run.write({".gitignore": "host_vars/\n", **{f"host_vars/{host}.yml": f"own: {host}1" for host in "ab"}})
     commit(site)
@@ -136,6 +139,7 @@ def test_only_small_files_that_a_task_can_name_are_stored(site):
     assert f"  stored   {LARGE:>11,}  files/app/1\n" in text
 
 
+@pytest.mark.full
 def test_a_new_revision_shares_the_variables_of_the_hosts_that_it_does_not_read(site):
     site.run.write({f"host_vars/h{number}/vars.yml": f"id: {os.urandom(16).hex()}" for number in range(2000)})
     site.apply("one", "--limit", "a")
@@ -160,12 +164,14 @@ def release_twice(site, *, in_git):
     return good
 
 
+@pytest.mark.full
 def test_a_rollback_takes_a_large_file_from_git(site):
     good = release_twice(site, in_git=True)
     site.rollback()
     assert site.files == good
 
 
+@pytest.mark.full
 def test_a_rollback_that_lacks_a_file_says_so_before_it_changes_anything(site):
     good = release_twice(site, in_git=False)
     bad = site.files
@@ -176,6 +182,7 @@ def test_a_rollback_that_lacks_a_file_says_so_before_it_changes_anything(site):
     assert site.files == good
 
 
+@pytest.mark.full
 def test_a_rollback_names_the_files_that_an_undecided_task_may_lack(site):
     ignore_secrets(site)
     site.apply("one", "--limit", "a", more=UNDECIDED)
@@ -185,6 +192,7 @@ def test_a_rollback_names_the_files_that_an_undecided_task_may_lack(site):
     assert "the revision lacks secrets/production;" in site.run("rollback", "--check").err
 
 
+@pytest.mark.gate_cases("words0-no apply 'nope'")
 @pytest.mark.parametrize(
     ("words", "message"),
     [
@@ -210,6 +218,7 @@ SENDING = """
 """
 
 
+@pytest.mark.full
 @pytest.mark.skipif(not shutil.which("rsync"), reason="needs rsync")
 @pytest.mark.parametrize(("size", "when"), [(1, "true"), (LARGE, "true"), (LARGE, "ran.rc == 0")])
 def test_without_a_checkout_a_rollback_has_local_programs_and_sends_no_incomplete_tree(site, tmp_path, size, when):
@@ -260,6 +269,7 @@ HANDLING = """
 """
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "handler",
     [

@@ -20,6 +20,7 @@ def site(tmp_path):
     return Site(tmp_path)
 
 
+@pytest.mark.full
 def test_a_resource_whose_prune_was_undone_is_still_reverted(site):
     good = site.apply("one")
     site.apply("two", "-e", '{"extras": ["new"]}')
@@ -30,6 +31,7 @@ def test_a_resource_whose_prune_was_undone_is_still_reverted(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 def test_a_release_stays_until_its_link_is_switched(site):
     tasks = """
         - {name: Probe, shell: "! test -L {{ f }}-current || test -e {{ f }}-current/../lib"}
@@ -42,6 +44,7 @@ def test_a_release_stays_until_its_link_is_switched(site):
     assert ((site.top / "a-current").resolve(), (site.top / "a-2").exists()) == (site.top / "a-1/public", False)
 
 
+@pytest.mark.full
 def test_a_release_that_failed_in_batch_two_is_reverted_while_each_host_is_drained(site):
     good = site.apply("one")
     assert "pyplay undo" in site.said.out
@@ -60,6 +63,7 @@ def test_a_release_that_failed_in_batch_two_is_reverted_while_each_host_is_drain
     assert "rolled-back" not in site.run("plan", "site.yml", "-e", '{"extras": ["new"], "broken_on": "b"}').err
 
 
+@pytest.mark.full
 def test_a_drop_in_that_fails_a_check_during_planning_does_not_stop_the_rollback(site):
     site.apply("one")
     site.apply("one", "-e", '{"extras": ["broken"]}', code=2)
@@ -67,6 +71,7 @@ def test_a_drop_in_that_fails_a_check_during_planning_does_not_stop_the_rollback
     assert (site.files, site.log) == (everywhere("one"), ["drain a 1", "restart a one", "enable a"])
 
 
+@pytest.mark.full
 def test_an_apply_without_changes_is_a_revision(site):
     site.run.write({"app.j2": "one"})
     assert site.run("site.yml").code == 0
@@ -76,6 +81,7 @@ def test_an_apply_without_changes_is_a_revision(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 def test_an_attribute_that_only_the_newer_revision_set_is_reverted(site):
     site.apply("one")
     mode = (site.top / "a").stat().st_mode
@@ -85,6 +91,7 @@ def test_an_attribute_that_only_the_newer_revision_set_is_reverted(site):
     assert site.run("drift").code == 0
 
 
+@pytest.mark.full
 def test_what_remains_is_named(site):
     site.apply("one")
     protected = '- {name: Key, copy: {dest: "{{ f }}.key", content: k}, lifecycle: {prevent_destroy: true}}'
@@ -96,6 +103,7 @@ def test_what_remains_is_named(site):
     assert site.files == everywhere("one") | {f"{host}.key": "k" for host in "abc"}
 
 
+@pytest.mark.full
 def test_a_repeated_rollback_finishes_the_first_before_it_goes_further_back(site):
     for text in ("zero", "one", "two"):
         site.apply(text)
@@ -108,6 +116,7 @@ def test_a_repeated_rollback_finishes_the_first_before_it_goes_further_back(site
     assert "no earlier revision" in site.rollback(code=5).err
 
 
+@pytest.mark.full
 def test_failed_and_partial_applies_are_no_targets(site):
     site.apply("one")
     site.apply("two", "-e", "broken_on=c", "-e", '{"extras": ["x"]}', code=2)
@@ -117,6 +126,7 @@ def test_failed_and_partial_applies_are_no_targets(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("is_named", [False, True])
 def test_each_environment_returns_to_its_own_options(site, is_named):
     runs = [site.apply(f"{{{{ e }}}} {n}", "-l", host, "-e", f"e={host}") for n in (1, 2) for host in "ba"]
@@ -124,6 +134,7 @@ def test_each_environment_returns_to_its_own_options(site, is_named):
     assert site.files == {"a": "a 1", "b": "b 2"}
 
 
+@pytest.mark.full
 def test_each_host_returns_to_its_own_last_revision(site):
     site.apply("one")
     site.apply("two", "--limit", "a")
@@ -133,6 +144,7 @@ def test_each_host_returns_to_its_own_last_revision(site):
     assert [line for line in site.log if "restart" in line] == ["restart a two", "restart b one", "restart c one"]
 
 
+@pytest.mark.full
 def test_a_host_with_another_good_revision_is_left_alone(site):
     site.apply("one")
     site.apply("two", "--limit", "a")
@@ -141,12 +153,14 @@ def test_a_host_with_another_good_revision_is_left_alone(site):
     assert site.files == everywhere("one") | {"a": "two"}
 
 
+@pytest.mark.full
 def test_the_first_apply_of_an_environment_has_no_earlier_revision(site):
     site.apply("one", "--limit", "a")
     site.apply("two", "--limit", "b")
     assert "no earlier revision" in site.rollback(code=5).err
 
 
+@pytest.mark.full
 def test_a_command_of_both_revisions_keeps_no_added_file(site):
     load = '- {name: Load, shell: "! ls {{ top }} | grep bad"}'
     site.apply("one", more=load)
@@ -155,6 +169,7 @@ def test_a_command_of_both_revisions_keeps_no_added_file(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 def test_a_handler_that_only_the_newer_revision_has_is_named(pyplay):
     added = {"copy": {"dest": "{{ playbook_dir }}/added", "content": "x"}, "notify": "Load"}
     for parts in ({"tasks": [{"ping": None}]}, {"tasks": [added], "handlers": [{"name": "Load", "command": "true"}]}):
@@ -168,6 +183,7 @@ def test_a_handler_that_only_the_newer_revision_has_is_named(pyplay):
     )
 
 
+@pytest.mark.full
 def test_a_rollback_that_was_undone_can_be_repeated(site):
     site.apply("one")
     site.apply("two")
@@ -178,6 +194,7 @@ def test_a_rollback_that_was_undone_can_be_repeated(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 def test_a_host_that_is_down_is_named_and_finished_later(site):
     login = "ansible_connection: \"{{ 'ssh' if lookup('pipe', 'cat ' ~ top ~ '/../down') else 'local' }}\"\n"
     site.run.write({"host_vars/c.yml": login + "ansible_host: 127.0.0.1\nansible_port: 1\n", "../down": ""})
@@ -191,6 +208,7 @@ def test_a_host_that_is_down_is_named_and_finished_later(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("place", ["no checkout", "another checkout"])
 def test_another_job_needs_only_the_key_and_the_ledger(site, tmp_path, place):
     site.run.environ["PYPLAY_LEDGER_URL"] = str(tmp_path / "shared.db")
@@ -211,6 +229,7 @@ def test_another_job_needs_only_the_key_and_the_ledger(site, tmp_path, place):
     assert sorted(job.rglob("*")) == before
 
 
+@pytest.mark.full
 def test_a_generated_password_is_not_generated_again(site):
     site.apply("{{ lookup('password', 'credentials/db') }}")
     good = site.files
@@ -219,6 +238,7 @@ def test_a_generated_password_is_not_generated_again(site):
     assert site.files == good
 
 
+@pytest.mark.full
 def test_no_record_or_output_has_a_secret_of_a_revision(site, tmp_path):
     site.run.write({"group_vars/all.yml": f"unused: {CANARY}\n"})
     site.apply(
@@ -232,6 +252,7 @@ def test_no_record_or_output_has_a_secret_of_a_revision(site, tmp_path):
     assert stored == [site.run.root / "group_vars/all.yml"]
 
 
+@pytest.mark.full
 def test_equal_files_are_stored_once_and_old_revisions_expire(pyplay):
     def apply(number):
         assert pyplay("apply", "site.yml", "--auto-approve", "-e", f"n={number}").code == 0
@@ -245,6 +266,7 @@ def test_equal_files_are_stored_once_and_old_revisions_expire(pyplay):
     assert "has expired" in pyplay(*ROLLBACK, first).err
 
 
+@pytest.mark.full
 def test_undo_runs_limits_the_revisions(site):
     runs = [site.apply(text, PYPLAY_UNDO_RUNS="1") for text in ("one", "two", "three")]
     assert "has expired" in site.rollback(runs[0], code=5).err
@@ -252,6 +274,7 @@ def test_undo_runs_limits_the_revisions(site):
     assert site.files == everywhere("two")
 
 
+@pytest.mark.full
 def test_an_undo_that_cannot_finish_names_the_rollback(site):
     good = site.apply("one")
     site.apply("two")
@@ -310,6 +333,7 @@ def sources(word):
     }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("when", ["true", "configured is changed"])
 def test_nothing_of_the_checkout_is_applied(site, when):
     """With the condition, the good apply has skipped the tasks that the rollback runs."""
@@ -328,6 +352,7 @@ def test_nothing_of_the_checkout_is_applied(site, when):
     assert site.files == good
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("expression", "change"),
     [
@@ -349,6 +374,7 @@ def test_a_file_that_the_revision_lacks_is_read_only_if_it_has_not_changed(site,
     assert "bad" not in site.files["a.read"]
 
 
+@pytest.mark.full
 def test_a_file_that_a_local_task_renders_is_read_as_it_is_now(site):
     tasks = """- {copy: {content: VERSION, dest: "{{ playbook_dir }}/built"}, delegate_to: localhost}
         - {copy: {src: built, dest: "{{ f }}.built"}}"""
@@ -360,6 +386,7 @@ def test_a_file_that_a_local_task_renders_is_read_as_it_is_now(site):
     assert site.files == good
 
 
+@pytest.mark.full
 def test_a_file_that_the_good_apply_fetched_into_the_project_is_found(site):
     tasks = """- {fetch: {src: "{{ top }}/key", dest: fetched/key, flat: true}}
         - {copy: {content: "{{ lookup('file', 'fetched/key') }}", dest: "{{ f }}.key"}}"""
@@ -371,6 +398,7 @@ def test_a_file_that_the_good_apply_fetched_into_the_project_is_found(site):
     assert site.files == good
 
 
+@pytest.mark.full
 def test_a_vault_file_is_restored_and_stays_secret(site):
     def apply(secret):
         site.run.write({"group_vars/all.yml": f"token: {secret}\n"})
@@ -386,6 +414,7 @@ def test_a_vault_file_is_restored_and_stays_secret(site):
     assert [secret for secret in (CANARY, CANARY[::-1]) if secret in done.out + done.err] == []
 
 
+@pytest.mark.full
 def test_the_revision_of_a_saved_plan_is_what_was_planned(site, tmp_path):
     first = site.run.root
     site.run.write({"app.j2": "one"})
@@ -400,6 +429,7 @@ def test_the_revision_of_a_saved_plan_is_what_was_planned(site, tmp_path):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 def test_revisions_survive_a_backup_and_renamings(site):
     site.apply("one")
     site.apply("two", "-e", '{"extras": ["x"]}')
@@ -412,6 +442,7 @@ def test_revisions_survive_a_backup_and_renamings(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 def test_the_status_has_a_rollback_under_the_new_name_of_its_playbook(site):
     good = site.apply("one")
     site.apply("two")
@@ -424,6 +455,7 @@ def test_the_status_has_a_rollback_under_the_new_name_of_its_playbook(site):
     ]
 
 
+@pytest.mark.full
 def test_a_renamed_play_and_renamed_tasks_are_not_reported_as_remaining(site):
     site.apply("one")
     renamed = SITE.replace("- hosts: all", "- name: Site\n      hosts: all").replace("name: Configure", "name: Set up")
@@ -436,6 +468,7 @@ def test_a_renamed_play_and_renamed_tasks_are_not_reported_as_remaining(site):
     assert "orphan" not in site.said.out.lower()
 
 
+@pytest.mark.full
 def test_a_command_in_a_loop_remains_only_if_the_newer_revision_ran_it_for_more_items(site):
     task = "- {name: Open, command: 'echo {{ item }}', loop: PORTS}"
     site.apply("one", more=task.replace("PORTS", "[22, 80]"))
@@ -447,6 +480,7 @@ def test_a_command_in_a_loop_remains_only_if_the_newer_revision_ran_it_for_more_
     assert [revision == revisions[0] for revision in revisions] == [True, False, True, False, True]
 
 
+@pytest.mark.full
 def test_a_host_that_only_the_newer_inventory_has_is_named(site):
     site.apply("one")
     site.run.write({"hosts": "d\n" + (site.run.root / "hosts").read_text()})
@@ -454,6 +488,7 @@ def test_a_host_that_only_the_newer_inventory_has_is_named(site):
     assert "Not rolled back: d, which" in site.rollback(code=2).out
 
 
+@pytest.mark.full
 def test_a_file_that_was_too_large_to_store_is_not_sent_as_it_is_now(site):
     task = '- {copy: {src: archive, dest: "{{ f }}.archive"}}'
     for text in ("one", "two"):
@@ -463,6 +498,7 @@ def test_a_file_that_was_too_large_to_store_is_not_sent_as_it_is_now(site):
     assert site.files["a"] == "two"
 
 
+@pytest.mark.full
 def test_a_file_that_the_newer_revision_deleted_is_restored(site):
     (site.top / "a.theirs").write_text("x")
     site.apply("one")

@@ -19,6 +19,7 @@ def tasks(*lines):
     return "\n        ".join(f"- {line}" for line in lines)
 
 
+@pytest.mark.full
 def test_a_file_that_a_partial_apply_removed_does_not_return(site):
     keys = tasks(
         "{name: Keys, copy: {dest: \"{{ f }}.{{ item }}\", content: k}, loop: \"{{ ['alice', 'bob'] | difference(left) }}\"}",
@@ -32,6 +33,7 @@ def test_a_file_that_a_partial_apply_removed_does_not_return(site):
     assert f"Held as it is on a: path {site.top}/a.alice." in said
 
 
+@pytest.mark.full
 def test_a_failed_release_returns_to_the_partial_apply_before_it(site):
     deploy = tasks('{name: Deploy, shell: "echo {{ v }} >{{ f }}.app", changed_when: false, tags: deploy}')
     site.apply("one", "-e", "v=1.0", more=deploy)
@@ -42,6 +44,7 @@ def test_a_failed_release_returns_to_the_partial_apply_before_it(site):
     assert site.log == ["drain a 1", "enable a"]
 
 
+@pytest.mark.full
 def test_an_unaffected_host_keeps_its_values_and_is_not_drained(site):
     more = tasks(
         '{name: Id, command: "echo id-{{ inventory_hostname }}", register: id}',
@@ -55,6 +58,7 @@ def test_an_unaffected_host_keeps_its_values_and_is_not_drained(site):
     assert "no longer runs" not in said
 
 
+@pytest.mark.full
 def test_an_unaffected_host_with_a_newer_revision_skips_the_earlier_command(site):
     more = tasks('{name: Deploy, shell: "echo {{ v }} >{{ f }}.app", register: r, tags: deploy}')
     site.apply("one", "-e", "v=1", more=more)
@@ -64,6 +68,7 @@ def test_an_unaffected_host_with_a_newer_revision_skips_the_earlier_command(site
     assert site.files == everywhere("one") | {"a.app": "1\n", "b.app": "2\n", "c.app": "2\n"}
 
 
+@pytest.mark.full
 def test_an_unaffected_host_skips_a_registered_health_check(site):
     check = (
         '{name: Health, shell: "echo health {{ inventory_hostname }} >>{{ top }}/log", register: h, until: not h.rc}'
@@ -78,6 +83,7 @@ def test_an_unaffected_host_skips_a_registered_health_check(site):
     assert "no longer runs" not in said
 
 
+@pytest.mark.full
 def test_an_unaffected_host_that_is_down_stops_nothing(site):
     login = "ansible_connection: \"{{ 'ssh' if lookup('pipe', 'cat ' ~ top ~ '/../down') else 'local' }}\"\n"
     site.run.write({"host_vars/a.yml": login + "ansible_host: 127.0.0.1\nansible_port: 1\n", "../down": ""})
@@ -88,6 +94,7 @@ def test_an_unaffected_host_that_is_down_stops_nothing(site):
     assert site.files == everywhere("one")
 
 
+@pytest.mark.full
 def test_a_file_that_the_controller_builds_is_restored_in_the_place_of_its_task(site):
     more = tasks(
         "{name: Build, command: cp source built, delegate_to: localhost, changed_when: false}",
@@ -103,6 +110,7 @@ def test_a_file_that_the_controller_builds_is_restored_in_the_place_of_its_task(
     assert site.run("drift").code == 0
 
 
+@pytest.mark.full
 def test_the_files_of_a_temporary_directory_are_made_again(site):
     more = tasks(
         '{name: Stage, file: {path: "{{ f }}.stage", state: directory}}',
@@ -117,6 +125,7 @@ def test_the_files_of_a_temporary_directory_are_made_again(site):
     assert site.files == {"a": "one", "a.built": "one"}
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("condition", "code"), [("true", 0), ("v == '2'", 2)])
 def test_a_rebuilt_directory_is_named_only_if_the_release_began_to_empty_it(site, condition, code):
     more = tasks(
@@ -132,6 +141,7 @@ def test_a_rebuilt_directory_is_named_only_if_the_release_began_to_empty_it(site
     assert (f"the contents of path {site.top}/a.d, because" in said) == bool(code)
 
 
+@pytest.mark.full
 def test_a_link_whose_target_a_command_deletes_is_named(site):
     more = tasks(
         '{name: Release, file: {path: "{{ f }}.r/{{ v }}", state: directory}}',
@@ -143,6 +153,7 @@ def test_a_link_whose_target_a_command_deletes_is_named(site):
     assert f"Not rolled back on a: path {site.top}/a.r/.current, because" in site.rollback(code=2).out
 
 
+@pytest.mark.full
 def test_a_rollback_that_left_something_is_repeated_until_another_apply_follows(site):
     site.apply("one", *ONE_HOST)
     site.apply("two", *ONE_HOST)
@@ -155,6 +166,7 @@ def test_a_rollback_that_left_something_is_repeated_until_another_apply_follows(
     assert site.files == {"a": "two"}
 
 
+@pytest.mark.full
 def test_what_a_command_of_the_release_wrote_is_no_goal(site):
     more = tasks(
         '{name: Install, shell: "echo default >{{ f }}.conf"}',
@@ -166,6 +178,7 @@ def test_what_a_command_of_the_release_wrote_is_no_goal(site):
     assert site.files["a.conf"] == "1"
 
 
+@pytest.mark.full
 def test_a_manual_edit_from_before_the_release_returns(site):
     site.apply("one", *ONE_HOST)
     (site.top / "a").write_text("hot-fix")
@@ -174,6 +187,7 @@ def test_a_manual_edit_from_before_the_release_returns(site):
     assert (site.files, site.log) == ({"a": "hot-fix"}, ["drain a 0", "restart a hot-fix", "enable a"])
 
 
+@pytest.mark.full
 def test_a_link_returns_to_the_release_that_is_named_after_its_time(site):
     more = tasks(
         "{set_fact: {stamp: \"{{ lookup('pipe', 'cat ' ~ top ~ '/../clock') }}\"}}",
@@ -189,6 +203,7 @@ def test_a_link_returns_to_the_release_that_is_named_after_its_time(site):
     assert ((site.top.parent / "current").readlink().name, (site.top.parent / "releases/2").exists()) == ("1", False)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("good", "bad", "name"),
     [
@@ -212,6 +227,7 @@ def test_what_has_no_record_is_named(site, good, bad, name):
     assert f"Not rolled back on a: {name}" in site.rollback(code=2).out
 
 
+@pytest.mark.full
 def test_the_script_of_a_migration_goes_if_the_revision_runs_its_own(site):
     more = tasks(
         '{name: Script, copy: {dest: "{{ f }}.{{ v }}", content: "true"}}',
@@ -223,6 +239,7 @@ def test_the_script_of_a_migration_goes_if_the_revision_runs_its_own(site):
     assert site.files == {"a": "one", "a.1": "true"}
 
 
+@pytest.mark.full
 def test_a_resource_that_a_command_changes_again_is_found_by_the_last_reading(site):
     site.run.write({"../spoil": ""})
     spoil = tasks('{name: Spoil, shell: "! test -s {{ top }}/../spoil || echo spoilt >{{ f }}", changed_when: false}')
@@ -234,6 +251,7 @@ def test_a_resource_that_a_command_changes_again_is_found_by_the_last_reading(si
     assert f"Not rolled back on a: path {site.top}/a, because it differs from the recorded state in content." in said
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("command", "code", "heading"),
     [("mktemp {{ f }}.XXXX", 0, "Left"), ("grep -q one {{ f }} || touch {{ f }}.new", 2, "Not rolled back")],
@@ -253,6 +271,7 @@ def test_the_files_that_a_repeated_command_created_are_named(site, command, code
         site.rollback()
 
 
+@pytest.mark.full
 def test_the_backups_of_a_file_are_named(site):
     more = tasks('{copy: {dest: "{{ f }}.conf", content: "{{ v }}", backup: true}}')
     for version in "12":
@@ -260,6 +279,7 @@ def test_the_backups_of_a_file_are_named(site):
     assert f"Left on a: the backups of {site.top}/a.conf, because" in site.rollback().out
 
 
+@pytest.mark.full
 def test_a_copy_goes_if_its_source_is_intact(site):
     site.apply("one", *ONE_HOST)
     site.apply("one", *ONE_HOST, more=tasks('{copy: {src: "{{ f }}", dest: "{{ f }}.copy", remote_src: true}}'))
@@ -267,6 +287,7 @@ def test_a_copy_goes_if_its_source_is_intact(site):
     assert site.files == {"a": "one"}
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("target", "is_kept"), [("a", False), ("a.copy", True)])
 def test_a_copy_goes_if_its_source_is_a_link_to_an_intact_file(site, target, is_kept):
     site.apply("one", *ONE_HOST)
@@ -288,6 +309,7 @@ def test_a_rejected_apply_protects_the_live_release_without_the_history(site):
     assert site.files == {"a": "two"}
 
 
+@pytest.mark.full
 def test_after_a_regular_run_the_run_must_be_named(site):
     good = site.apply("one", *ONE_HOST)
     site.apply("one", *ONE_HOST, "-e", '{"extras": ["x"]}')
@@ -299,6 +321,7 @@ def test_after_a_regular_run_the_run_must_be_named(site):
     assert site.files == {"a": "one"}
 
 
+@pytest.mark.full
 @pytest.mark.needs("git")
 def test_a_commit_names_its_apply(site):
     def git(*words):
@@ -315,6 +338,7 @@ def test_a_commit_names_its_apply(site):
     assert site.files == {"a": "one"}
 
 
+@pytest.mark.full
 def test_a_renamed_host_is_reached_by_its_new_name(site):
     site.run.write({"host_vars/a.yml": "word: own\n"})
     more = tasks('{name: Word, copy: {dest: "{{ top }}/word", content: "{{ word }} {{ v }}"}}')
@@ -327,6 +351,7 @@ def test_a_renamed_host_is_reached_by_its_new_name(site):
     assert (site.files, site.log[-1]) == ({"a": "one", "word": "own 1"}, "enable new")
 
 
+@pytest.mark.full
 def test_the_newest_connection_variables_are_used(site):
     for name, text in (("old", "one"), ("new", "two")):
         (site.top.parent / name).symlink_to("/bin/sh")
@@ -337,6 +362,7 @@ def test_the_newest_connection_variables_are_used(site):
     assert site.files == {"a": "one"}
 
 
+@pytest.mark.full
 def test_the_preview_starts_with_the_secret_that_returns_after_a_rekey(site):
     site.run.environ["ANSIBLE_VAULT_PASSWORD_FILE"] = str(site.top.parent / "password")
     for text, password in ((CANARY, "first"), (CANARY[::-1], "second")):
@@ -349,6 +375,7 @@ def test_the_preview_starts_with_the_secret_that_returns_after_a_rekey(site):
     assert (site.files, CANARY in done.out + done.err) == ({"a": CANARY}, False)
 
 
+@pytest.mark.full
 def test_an_unrelated_revert_leaves_the_plan_decided(site):
     more = tasks(
         '{stat: {path: "{{ top }}/../marker"}, register: marker}',
@@ -362,6 +389,7 @@ def test_an_unrelated_revert_leaves_the_plan_decided(site):
     assert "Plan for 1 host: 1 to update. Reverts: 1 to remove." in site.run("rollback", "--check").out
 
 
+@pytest.mark.full
 def test_status_names_only_the_host_that_is_down(site):
     login = "ansible_connection: \"{{ 'ssh' if lookup('pipe', 'cat ' ~ top ~ '/../down') else 'local' }}\"\n"
     site.run.write({"host_vars/c.yml": login + "ansible_host: 127.0.0.1\nansible_port: 1\n", "../down": ""})
@@ -372,6 +400,7 @@ def test_status_names_only_the_host_that_is_down(site):
     assert site.run("status", "--state", "problem", "--format", "names").out.split() == ["c"]
 
 
+@pytest.mark.full
 def test_a_partial_rollback_keeps_the_claims_that_an_earlier_rolled_back_release_updated(site):
     more = tasks(
         '{name: Directory, file: {path: "{{ top }}", state: directory, follow: "{{ follows | default(true) }}"}}',

@@ -94,6 +94,7 @@ def site(pyplay):
     return Site(pyplay)
 
 
+@pytest.mark.full
 def test_an_undo_finishes_each_batch_before_the_next_and_warns_of_the_skipped_drain(site):
     site.start(rolling(order="reverse_sorted"))
     site.run(*APPLY, "-e", "version=2")
@@ -103,6 +104,7 @@ def test_an_undo_finishes_each_batch_before_the_next_and_warns_of_the_skipped_dr
     assert "--run-pre-post-tasks" in site.out
 
 
+@pytest.mark.full
 def test_an_undo_does_not_claim_that_a_play_without_a_drain_has_one(site):
     site.start(rolling(pre_tasks=None, post_tasks=None))
     site.run(*APPLY, "-e", "version=2")
@@ -113,6 +115,7 @@ def test_an_undo_does_not_claim_that_a_play_without_a_drain_has_one(site):
     assert site.contents() == "111"
 
 
+@pytest.mark.full
 def test_an_undo_drains_each_batch_and_starts_where_the_apply_failed(site):
     site.start(rolling())
     site.fail("restart", "b")
@@ -123,6 +126,7 @@ def test_an_undo_drains_each_batch_and_starts_where_the_apply_failed(site):
     assert site.run(*DRAINING) == "out b, restart b 211, in b, out a, restart a 111, in a"
 
 
+@pytest.mark.full
 def test_a_host_that_was_only_drained_returns_to_service(site):
     site.start(rolling(tasks=[event("check", changed_when=False), CONFIGURE]))
     site.fail("check", "a")
@@ -130,6 +134,7 @@ def test_a_host_that_was_only_drained_returns_to_service(site):
     assert site.run(*DRAINING) == "out a, in a"
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("failing", "contents", "second"),
     [
@@ -151,6 +156,7 @@ def test_a_failed_batch_stops_the_undo_and_a_repeat_continues_there(site, failin
     assert "a.main" not in site.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("limits", "contents"),
     [
@@ -169,6 +175,7 @@ def test_the_failure_limits_of_the_play_decide_whether_a_batch_has_failed(site, 
     assert site.contents() == contents
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("failing", "never"), [("check", "out"), ("validate", "restart"), ("health", "in")])
 def test_the_failure_limit_stops_the_other_hosts_of_a_batch_at_once(site, failing, never):
     steps = {"pre_tasks": [event("check"), event("out")], "post_tasks": [event("health"), event("in")]}
@@ -181,6 +188,7 @@ def test_the_failure_limit_stops_the_other_hosts_of_a_batch_at_once(site, failin
     assert [each for each in events if each.startswith(f"{never} ")] == []
 
 
+@pytest.mark.full
 def test_the_handlers_of_an_undo_do_not_count_hosts_that_the_run_has_omitted(site):
     last = RESTART | {"when": "inventory_hostname == ansible_play_hosts[-1]"}
     site.start(rolling(serial=None, pre_tasks=None, post_tasks=None, handlers=[last]))
@@ -188,6 +196,7 @@ def test_the_handlers_of_an_undo_do_not_count_hosts_that_the_run_has_omitted(sit
     assert site.run(*UNDO, "--run-handlers") == "restart b 111"
 
 
+@pytest.mark.full
 def test_the_batches_come_from_the_ledger_and_for_an_older_run_from_the_playbook(site):
     site.start(rolling(serial=[1, 2], pre_tasks=None, post_tasks=[event("in", changed_when=False)]))
     site.fail("in", "c")
@@ -205,6 +214,7 @@ def test_the_batches_come_from_the_ledger_and_for_an_older_run_from_the_playbook
     assert "2 batches: c; a, b." in site.out
 
 
+@pytest.mark.full
 def test_plays_are_undone_in_reverse_and_a_shared_directory_goes_last(site):
     shared = {"file": {"path": "{{ playbook_dir }}/shared", "state": "directory"}}
     own = {"copy": {"dest": "{{ playbook_dir }}/shared/" + ME, "content": ""}}
@@ -224,6 +234,7 @@ def test_plays_are_undone_in_reverse_and_a_shared_directory_goes_last(site):
     assert not (site.root / "shared").exists()
 
 
+@pytest.mark.full
 def test_a_flag_file_keeps_its_host_drained_until_the_post_tasks(site):
     flag = "{{ playbook_dir }}/" + ME + ".flag"
     restart = {"name": "Restart", "shell": f"test ! -e fail.restart.{ME} && echo restart $(ls ?.flag) >>events"}
@@ -236,6 +247,7 @@ def test_a_flag_file_keeps_its_host_drained_until_the_post_tasks(site):
     assert (site.contents(), site.contents("flag")) == ("111", "---")
 
 
+@pytest.mark.full
 def test_post_tasks_see_what_the_pre_tasks_and_other_hosts_have_set(site):
     facts = {"hosts": "all", "gather_facts": False, "tasks": [{"set_fact": {"address": "at-" + ME}}]}
     pre = {"command": "echo token-" + ME, "register": "left"}
@@ -250,6 +262,7 @@ ASK = {"name": "Ask", "command": "sh -c 'echo 2'", "register": "answer", "change
 NOTE = {"set_fact": {"major": "{{ answer.stdout }}"}}
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("tasks", "word"),
     [
@@ -268,6 +281,7 @@ def test_a_handler_runs_after_a_version_check(site, tasks, word):
     assert site.run(*UNDO, "--run-handlers") == "2"
 
 
+@pytest.mark.full
 def test_a_handler_gets_its_variables_from_an_include_that_a_fact_names(site):
     site.pyplay.write({f"{platform.system()}.yml": json.dumps([ASK | {"check_mode": False}, NOTE])})
     tasks = [{"include_tasks": "{{ ansible_facts.system }}.yml"}, CONFIGURE]
@@ -277,6 +291,7 @@ def test_a_handler_gets_its_variables_from_an_include_that_a_fact_names(site):
     assert site.run(*DRAINING) == "out a, 2, in a"
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("tasks", "word", "problem"),
     [
@@ -294,6 +309,7 @@ def test_nothing_is_undone_if_a_handler_lacks_a_variable(site, tasks, word, prob
     assert site.contents() == "2--"
 
 
+@pytest.mark.full
 def test_nothing_is_undone_if_the_environment_of_a_handler_lacks_a_variable(site):
     environment = {"PATH": "{{ ansible_env.PATH }}", "UNIT": "{{ unit }}"}
     handlers = [{"name": "Restart", "shell": "echo $UNIT", "environment": environment}]
@@ -306,6 +322,7 @@ def test_nothing_is_undone_if_the_environment_of_a_handler_lacks_a_variable(site
     assert site.contents() == "1--"
 
 
+@pytest.mark.full
 def test_a_check_that_fails_on_the_broken_host_does_not_block_the_undo(site):
     ask = ASK | {"command": "grep 1 a.main", "check_mode": False}
     handlers = [{"name": "Restart", "shell": "echo {{ answer.stdout }} >>events"}]
@@ -316,6 +333,7 @@ def test_a_check_that_fails_on_the_broken_host_does_not_block_the_undo(site):
     assert "Warning: on a, the task 'Ask', which sets variables, currently fails" in site.out
 
 
+@pytest.mark.full
 def test_a_prune_restarts_each_host_inside_its_drain_and_can_be_undone(site):
     handler = {"name": "Restart", "shell": "echo restart $(ls ?.extra) >>events", "when": "written is changed"}
     tasks = [CONFIGURE | {"register": "written"}]
@@ -333,6 +351,7 @@ def test_a_prune_restarts_each_host_inside_its_drain_and_can_be_undone(site):
     assert site.contents("extra") == "111"
 
 
+@pytest.mark.full
 def test_a_failed_batch_ends_the_prune(site):
     site.start(rolling())
     site.write(without_extra())
@@ -354,6 +373,7 @@ EARLIER = {
 }
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "plays",
     [
@@ -371,6 +391,7 @@ def test_otherwise_the_handler_waits_for_the_drain_of_the_next_apply(site, plays
     assert site.run(*APPLY) == ", ".join(f"out {host}, restart {host}, in {host}" for host in HOSTS)
 
 
+@pytest.mark.full
 def test_a_removal_that_no_undo_restores_waits_for_all_hosts(site):
     big = {"copy": {"dest": "{{ playbook_dir }}/" + ME + ".big", "content": "{{ 'x' * 1100000 }}"}}
     site.start(rolling(tasks=[CONFIGURE, big]))
@@ -380,6 +401,7 @@ def test_a_removal_that_no_undo_restores_waits_for_all_hosts(site):
     assert (site.contents("extra"), len(site.contents("big"))) == ("---", 3300000)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("serial", [None, 0, "100%"])
 def test_a_play_without_batches_is_pruned_after_its_tasks(site, serial):
     site.start(rolling(hosts="a", serial=serial))
@@ -387,6 +409,7 @@ def test_a_play_without_batches_is_pruned_after_its_tasks(site, serial):
     assert site.run(*APPLY, "--prune") == "out a, in a, restart a 1"
 
 
+@pytest.mark.full
 def test_a_destroy_follows_the_batches_and_stops_at_a_failure(site):
     rules = {
         "pyplay_lifecycle": {
@@ -402,6 +425,7 @@ def test_a_destroy_follows_the_batches_and_stops_at_a_failure(site):
     assert site.contents() == "11-"
 
 
+@pytest.mark.full
 def test_nothing_is_undone_if_the_play_with_the_drain_is_gone(site):
     site.start(rolling())
     site.write(rolling(name="Renamed"))
@@ -417,6 +441,7 @@ def machines(site):
     site.pyplay.write({"ssh": dedent(SCRIPTS["ssh"]), "state/.keep": "", "hosts": f"web[1:6]\n[all:vars]\n{link}\n"})
 
 
+@pytest.mark.full
 @pytest.mark.usefixtures("machines")
 def test_an_undo_groups_the_paths_of_its_hosts_and_keeps_their_throttle(site):
     alone = {
@@ -431,6 +456,7 @@ def test_an_undo_groups_the_paths_of_its_hosts_and_keeps_their_throttle(site):
     assert site.out.count(".main") == 1
 
 
+@pytest.mark.full
 def test_the_tasks_of_includes_are_listed_and_checked_before_an_undo(site):
     health = {"name": "Health", "command": "echo {{ expected }} {{ token }}"}
     drain = [event("out"), {"set_fact": {"token": 1}}]
@@ -444,6 +470,7 @@ def test_the_tasks_of_includes_are_listed_and_checked_before_an_undo(site):
     assert site.run(*DRAINING, "-e", "expected=1") == "out a, restart a"
 
 
+@pytest.mark.gate_cases("in its name")
 @pytest.mark.parametrize(
     ("task", "handler"),
     [({"name": "Configure {{ user }}"}, "Restart"), ({"notify": "Restart webshop"}, "Restart webshop")],
@@ -460,6 +487,7 @@ def test_a_task_with_a_secret_keeps_its_handler(site, task, handler):
     assert "Configure webshop" not in site.out
 
 
+@pytest.mark.full
 def test_an_undo_names_the_unfinished_run_before_its_own(site):
     site.start(rolling())
     site.fail("out", "b")
@@ -470,6 +498,7 @@ def test_an_undo_names_the_unfinished_run_before_its_own(site):
     assert "The previous run did not finish, and its changes remain." in site.out
 
 
+@pytest.mark.full
 def test_a_host_that_fails_in_one_play_is_omitted_from_the_others(site):
     def play(name):
         configure = CONFIGURE | {"loop": [name], "notify": name}
@@ -486,6 +515,7 @@ def test_a_host_that_fails_in_one_play_is_omitted_from_the_others(site):
     assert site.run(*DRAINING) == "out a, extra a, in a, out a, main a, in a"
 
 
+@pytest.mark.full
 def test_the_handler_of_another_play_runs_while_its_host_is_drained(site):
     common = {"name": "Common", "hosts": "all", "gather_facts": False, "vars": {"version": 1, "word": "common"}}
     common |= {"tasks": [CONFIGURE | {"loop": ["common"], "notify": "Load"}]}
@@ -495,6 +525,7 @@ def test_the_handler_of_another_play_runs_while_its_host_is_drained(site):
     assert site.run(*DRAINING) == "out a, common a, restart a 121, in a, out b, common b, restart b 111, in b"
 
 
+@pytest.mark.full
 def test_the_status_is_clean_after_a_killed_undo_is_repeated(site):
     kill = "import json, os, sqlite3\nfor (body,) in sqlite3.connect('.pyplay/ledger.db').execute("
     kill += "'SELECT body FROM pyplay_holders').fetchall(): os.kill(json.loads(body)['pid'], 9)"
@@ -507,6 +538,7 @@ def test_the_status_is_clean_after_a_killed_undo_is_repeated(site):
     assert [row["states"] for row in rows] == [["reverted"]] * 3
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("command", [UNDO, DRAINING, ("destroy", "site.yml", "--auto-approve")], ids=" ".join)
 def test_a_host_that_is_unreachable_at_the_preview_blocks_no_other(site, command):
     link = f"ansible_ssh_executable={site.root}/ssh ansible_python_interpreter={sys.executable}"
@@ -524,6 +556,7 @@ def test_a_host_that_is_unreachable_at_the_preview_blocks_no_other(site, command
     assert "Skipped because they are unreachable: a." in site.out
 
 
+@pytest.mark.full
 def test_a_prune_in_the_batch_skips_a_handler_by_its_condition_without_a_warning(site):
     handlers = [event("restart", when=False)]
     site.start(rolling(handlers=handlers))
@@ -532,6 +565,7 @@ def test_a_prune_in_the_batch_skips_a_handler_by_its_condition_without_a_warning
     assert (site.contents("extra"), "pending" in site.out) == ("---", False), site.out
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("later", [[], [LATER]], ids=["in the batch", "in the next apply"])
 def test_a_handler_that_needs_a_pruned_file_does_not_stop_the_rollout(site, later):
     handlers = [{"name": "Compile", "listen": "Restart", "command": "cat {{ playbook_dir }}/" + ME + ".extra"}]
@@ -545,12 +579,14 @@ def test_a_handler_that_needs_a_pruned_file_does_not_stop_the_rollout(site, late
     assert site.contents("extra") == "---"
 
 
+@pytest.mark.full
 def test_an_undo_starts_its_workers_once_for_all_batches(site):
     site.start(rolling(pre_tasks=[{"shell": "echo {{ lookup('pipe', 'ps -o ppid= -p $PPID') }} >>events"}]))
     site.run(*APPLY, "-e", "version=2")
     assert len({each for each in site.run(*DRAINING).split(", ") if each.isdigit()}) == 1
 
 
+@pytest.mark.full
 def test_an_undo_reaches_a_delegate_that_is_not_in_the_inventory(site):
     link = {"ansible_connection": "openssh", "ansible_python_interpreter": sys.executable}
     site.pyplay.environ["ANSIBLE_SSH_EXECUTABLE"] = f"{site.root}/ssh"
@@ -560,6 +596,7 @@ def test_an_undo_reaches_a_delegate_that_is_not_in_the_inventory(site):
     assert site.run(*DRAINING) == "out a, restart a 12, in a, out b, restart b 11, in b"
 
 
+@pytest.mark.full
 def test_the_handlers_of_a_prune_after_the_plays_see_the_variables_of_the_apply(site):
     tasks, handlers = [ASK, NOTE, CONFIGURE], [{"name": "Restart", "shell": "echo {{ major }} >>events"}]
     keywords = {"hosts": "a", "serial": None, "pre_tasks": None, "post_tasks": None, "handlers": handlers}
@@ -599,6 +636,7 @@ def start_with_login_file(site, handler):
     site.pyplay.write({"strict": ""})
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("command", "code", "contents"),
     [
@@ -619,6 +657,7 @@ def test_a_lockout_stops_the_batches_of_an_undo_or_prune(site, command, code, co
     assert site.contents("extra") == contents
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("options", "code"), [((), 2), (("--on-lockout", "warn"), 0)], ids=str)
 def test_an_apply_that_locks_pyplay_out_completes_and_fails_unless_that_is_intended(site, options, code):
     start_with_login_file(site, {})
@@ -629,6 +668,7 @@ def test_an_apply_that_locks_pyplay_out_completes_and_fails_unless_that_is_inten
     assert site.contents("extra") == "---"
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("command", [UNDO, (*UNDO, "--run-handlers"), DESTROY], ids=" ".join)
 def test_a_handler_that_fixes_the_login_runs_over_the_open_connection(site, command):
     start_with_login_file(site, {"command": "touch {{ playbook_dir }}/" + ME + ".fixed"})

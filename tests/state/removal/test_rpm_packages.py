@@ -72,6 +72,7 @@ def host(pyplay, repository, monkeypatch):
     return Host(pyplay, repository)
 
 
+@pytest.mark.full
 def test_a_prune_keeps_what_dnf_protects_and_a_newer_kernel(host):
     host.apply({"name": ["sudo", "kernel", "make"], "state": "latest"})
     assert "protected packages: sudo" in host.apply()
@@ -79,6 +80,7 @@ def test_a_prune_keeps_what_dnf_protects_and_a_newer_kernel(host):
     assert "Removed make-2" in host.dnf("history", "info", "last")
 
 
+@pytest.mark.full
 def test_a_prune_keeps_what_is_excluded_or_was_marked_by_hand(host):
     host.apply({"name": ["gcc", "make"]})
     host.dnf("mark", "install", "cpp")
@@ -87,6 +89,7 @@ def test_a_prune_keeps_what_is_excluded_or_was_marked_by_hand(host):
     assert installed(host.root) == ["cpp-1", "kernel-1", "make-2"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("name", ["@The dev group", "gcc >= 1", "/opt/gcc"])
 def test_the_packages_of_a_name_stay_until_its_task_goes(host, name):
     host.apply({"name": name})
@@ -96,6 +99,7 @@ def test_the_packages_of_a_name_stay_until_its_task_goes(host, name):
     assert installed(host.root) == ["kernel-1"]
 
 
+@pytest.mark.full
 def test_an_upgrade_is_undone(host):
     host.dnf("install", "make-1")
     host.apply({"name": "make", "state": "latest"})
@@ -104,6 +108,7 @@ def test_an_upgrade_is_undone(host):
     assert installed(host.root) == ["kernel-1", "make-1"]
 
 
+@pytest.mark.full
 def test_an_undo_says_that_a_newer_kernel_stays(host):
     host.apply({"name": "kernel", "state": "latest"})
     assert "side by side" in host.pyplay("undo", "last", "--auto-approve").out
@@ -120,6 +125,7 @@ def test_a_plan_of_0_4_that_creates_a_second_kernel_is_applied(host):
     assert call(module["run"], module["OPTIONS"], args)["_resources"][0]["change"] == "update"
 
 
+@pytest.mark.full
 def test_a_refused_installation_fails_and_what_came_with_it_is_recorded(host):
     assert "failed for pre-1-1.noarch. Error in PREIN" in host.apply({"name": ["pre", "post"]}, code=2)
     assert installed(host.root) == ["cpp-1", "kernel-1", "post-1"]
@@ -127,6 +133,7 @@ def test_a_refused_installation_fails_and_what_came_with_it_is_recorded(host):
     assert installed(host.root) == ["kernel-1"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("words", [("destroy", "site.yml"), ("undo", "last")], ids=" ".join)
 def test_a_refused_removal_fails_and_its_package_stays_in_the_ledger(host, words):
     host.apply({"name": ["make", "post", "preun", "pam"]})
@@ -137,6 +144,7 @@ def test_a_refused_removal_fails_and_its_package_stays_in_the_ledger(host, words
     assert "#make:" not in listed
 
 
+@pytest.mark.full
 def test_an_earlier_task_may_make_the_installroot(host):
     root = host.root.with_name("other")
     tasks = [{"file": {"path": str(root), "state": "directory"}}]
@@ -148,6 +156,7 @@ def test_an_earlier_task_may_make_the_installroot(host):
     assert installed(root) == ["cpp-1", "gcc-1"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(("words", "left"), [(("destroy", "site.yml"), "new-1"), (("undo", "last"), "old-1")], ids=str)
 def test_the_successor_of_a_package_that_was_there_counts_as_its_upgrade(host, words, left):
     host.dnf("install", "old-1")
@@ -157,6 +166,7 @@ def test_the_successor_of_a_package_that_was_there_counts_as_its_upgrade(host, w
     assert installed(host.root) == ["kernel-1", left]
 
 
+@pytest.mark.full
 def test_the_successor_of_a_package_that_pyplay_installed_is_pruned(host):
     host.apply({"name": "old", "exclude": "new"})
     host.apply({"name": "old", "state": "latest"})
@@ -165,6 +175,7 @@ def test_the_successor_of_a_package_that_pyplay_installed_is_pruned(host):
     assert installed(host.root) == ["kernel-1"]
 
 
+@pytest.mark.full
 @pytest.mark.needs("gpg")
 def test_every_key_of_a_file_is_planned_and_pruned_unless_it_was_trusted(pyplay, monkeypatch):
     home, file = pyplay.root / "home", pyplay.root / "keys.asc"
@@ -187,6 +198,7 @@ def test_every_key_of_a_file_is_planned_and_pruned_unless_it_was_trusted(pyplay,
     assert len(run("rpm", "-qa").split()) == 3
 
 
+@pytest.mark.full
 def test_a_prune_and_its_undo_say_where_edited_configuration_is(host):
     host.apply({"name": "gcc"})
     (host.root / "opt/gcc").write_text("edited")
@@ -197,6 +209,7 @@ def test_a_prune_and_its_undo_say_where_edited_configuration_is(host):
     assert (host.root / "opt/gcc.rpmsave").read_text() == "edited"
 
 
+@pytest.mark.full
 def test_the_dependencies_of_an_interrupted_apply_are_recovered(host):
     host.pyplay.write({"plugins/cut_off.py": CUT_OFF})
     host.conf.write_text(host.conf.read_text() + f"pluginpath={host.pyplay.root}/plugins\n")
@@ -209,6 +222,7 @@ def test_the_dependencies_of_an_interrupted_apply_are_recovered(host):
     assert installed(host.root) == ["kernel-1"]
 
 
+@pytest.mark.full
 def test_an_incomplete_undo_counts_all_that_it_leaves(host):
     host.dnf("install", "old-1", "make-1")
     host.apply({"name": "*", "state": "latest"})

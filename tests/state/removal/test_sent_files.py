@@ -21,6 +21,7 @@ def patched(pyplay):
     return pyplay.root / "host/text"
 
 
+@pytest.mark.full
 def test_an_undo_reverts_a_patch_only_with_the_file_that_was_applied(pyplay, patched):
     def undo():
         done = pyplay("undo", "last", "--auto-approve")
@@ -35,6 +36,7 @@ def test_an_undo_reverts_a_patch_only_with_the_file_that_was_applied(pyplay, pat
     assert (undo()[0], patched.read_text()) == (0, "one\n")
 
 
+@pytest.mark.gate_cases("words0")
 @pytest.mark.parametrize("words", [("destroy", "site.yml"), ("apply", "site.yml", "--prune")])
 def test_a_patch_is_destroyed_and_pruned(pyplay, patched, words):
     if "--prune" in words:

@@ -40,6 +40,7 @@ def test_two_playbooks_that_fight_over_a_line_are_named(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_line_that_one_task_removes_and_the_next_adds_is_no_drift(pyplay):
     pyplay.write({"config": "Port 22\n"})
     apply(pyplay, line(regexp="^Port", state="absent"), line(line="Port 1"))
@@ -54,6 +55,7 @@ def test_a_line_that_one_task_removes_and_the_next_adds_is_no_drift(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_the_files_that_only_a_replaced_archive_had_are_pruned(pyplay):
     for release, names in enumerate((("same", "retired"), ("same", "new"))):
         pyplay.write({f"{release}/app/{name}": name for name in names} | {"host/.keep": ""})
@@ -103,6 +105,7 @@ def test_a_plain_run_warns_if_it_changes_a_recorded_stack(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_apply_that_prunes_does_not_report_no_changes(pyplay):
     apply(pyplay, {"copy": {"dest": "{{ playbook_dir }}/old", "content": "x"}})
     assert "Applied: no changes." in apply(pyplay, {"debug": {}})

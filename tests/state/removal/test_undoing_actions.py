@@ -53,6 +53,7 @@ def test_an_incomplete_undo_is_a_problem_in_the_status(pyplay):
     assert [pyplay(*UNDO).code, pyplay("status", "--exit-code", "-i", "localhost,").code] == [2, 2]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGKILL])
 def test_an_undo_names_the_command_that_was_cut_off(pyplay, how):
     tasks = [{"copy": {"dest": "{{ at }}/new", "content": "a"}}]
@@ -66,6 +67,7 @@ def test_an_undo_names_the_command_that_was_cut_off(pyplay, how):
     assert pyplay(*UNDO).out.count("which of these tasks ran. None is undone: Migrate.") == 2
 
 
+@pytest.mark.full
 def test_a_plan_lists_the_handler_that_an_undo_has_left_pending(pyplay):
     tasks = [{"copy": {"dest": "{{ at }}/conf", "content": "{{ v }}"}, "notify": "Restart"}, {"command": "true"}]
     tasks += [{"copy": {"dest": "{{ at }}/other", "content": "x"}, "notify": "Restart"}]
@@ -84,6 +86,7 @@ def test_the_last_copy_of_a_lost_file_stays(pyplay, loss):
     assert (pyplay.root / "host/saved").read_text() == "precious"
 
 
+@pytest.mark.full
 def test_an_incomplete_undo_is_finished_by_the_same_command(pyplay):
     write_play(pyplay, [{"copy": {"dest": "{{ at }}/conf", "content": "a"}}])
     assert pyplay(*APPLY).code == 0
@@ -117,12 +120,14 @@ def test_a_link_is_switched_back_before_its_target_goes(pyplay):
     assert (undone.code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("cleanup", [{"file": "path={{ at }}/a state=absent"}, {"command": "rm -r {{ at }}/a"}])
 def test_a_link_is_not_switched_back_to_a_lost_release(pyplay, cleanup):
     deploy_twice(pyplay, cleanup | {"when": "release == 'b'"})
     assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (2, "b")
 
 
+@pytest.mark.full
 def test_a_link_waits_for_a_release_that_was_moved_by_hand(pyplay):
     deploy_twice(pyplay)
     moved = (pyplay.root / "host/a").rename(pyplay.root / "moved")
@@ -131,6 +136,7 @@ def test_a_link_waits_for_a_release_that_was_moved_by_hand(pyplay):
     assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("command", [("destroy", *APPLY[1:]), (*APPLY, "--prune")], ids=["destroy", "prune"])
 def test_an_adopted_link_waits_for_its_former_target(pyplay, command):
     pyplay.write({"host/first/page": "first"})
@@ -158,6 +164,7 @@ def test_a_link_that_stays_keeps_the_files_that_depend_on_it(pyplay):
     assert (pyplay.root / "host/current/page").read_text() == "new"
 
 
+@pytest.mark.full
 def test_a_link_is_switched_back_to_a_release_that_returns(pyplay):
     cleanup = {"file": "path={{ at }}/{{ item }} state=absent", "loop": ["a/page", "a"], "when": "release == 'b'"}
     deploy_twice(pyplay, cleanup)

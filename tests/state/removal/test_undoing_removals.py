@@ -18,6 +18,7 @@ def tree(pyplay):
     return {path.name: path.read_text() for path in pyplay.root.glob("t/[a-z]*")}
 
 
+@pytest.mark.full
 def test_a_file_in_the_way_stays_and_the_undo_can_be_repeated(pyplay):
     handlers = [{"name": "Tell", "debug": {}}]
     for names in ("abc", "c"):
@@ -40,6 +41,7 @@ def test_what_a_later_run_has_changed_is_left_to_the_undo_of_that_run(pyplay):
     assert tree(pyplay) == {"a": "second"}
 
 
+@pytest.mark.full
 def test_more_content_than_one_answer_holds_comes_back_with_its_extended_attributes(pyplay):
     contents = {f"f{number}": os.urandom(1 << 20) for number in range(8)}
     for name, data in contents.items():
@@ -52,6 +54,7 @@ def test_more_content_than_one_answer_holds_comes_back_with_its_extended_attribu
     assert os.getxattr(pyplay.root / "t/f0", "user.note") == b"\0kept"
 
 
+@pytest.mark.full
 def test_a_task_with_no_log_is_named(pyplay):
     line = {"path": "t/{{ item }}", "line": "{{ item }}", "create": True}
     play(pyplay, {"name": "Tokens", "lineinfile": line, "loop": ["sesame"], "no_log": True})
@@ -62,6 +65,7 @@ def test_a_task_with_no_log_is_named(pyplay):
     assert tree(pyplay) == {"sesame": "sesame\n"}
 
 
+@pytest.mark.full
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE_COLLECTIONS"), reason="set PYPLAY_ORACLE_COLLECTIONS")
 def test_the_edits_of_a_third_party_module_are_undone_by_content(pyplay):
     def ini(name, option, **more):
@@ -84,6 +88,7 @@ def test_the_edits_of_a_third_party_module_are_undone_by_content(pyplay):
     assert (pyplay(*UNDO).code, tree(pyplay)["old"].count("pruned")) == (2, 1)
 
 
+@pytest.mark.full
 def test_a_replacement_is_undone_unless_the_old_file_is_lost(pyplay):
     def replace(name, content):
         play(

@@ -26,6 +26,7 @@ def apply(pyplay, *tasks):
     return done.out
 
 
+@pytest.mark.gate_cases("0640-384-expected0")
 @pytest.mark.parametrize(
     ("applied", "by_hand", "expected"),
     [
@@ -58,6 +59,7 @@ def test_capabilities_that_a_new_owner_has_ended_are_named(pyplay, file):
     assert (undone.code, file.stat().st_uid) == (2, 0)
 
 
+@pytest.mark.gate_cases("0-change0-True")
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file away")
 @pytest.mark.parametrize(
     ("owner", "change", "is_lost"),
@@ -70,6 +72,7 @@ def test_the_plan_marks_the_set_id_bits_that_an_undo_will_not_restore(pyplay, fi
     assert (pyplay(*UNDO).code, file.stat().st_mode & 0o7777) == ((2, 0o755) if is_lost else (0, 0o4755))
 
 
+@pytest.mark.full
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can become another user")
 @pytest.mark.parametrize("owner", [0, 1])
 @pytest.mark.parametrize(

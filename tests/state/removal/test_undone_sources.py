@@ -30,6 +30,7 @@ def undo(pyplay, run):
     return pyplay("undo", run, "-ia,", "-clocal", "--auto-approve").code
 
 
+@pytest.mark.full
 def test_an_option_counts_until_all_runs_that_had_it_are_undone(pyplay):
     first, second = apply_with(pyplay, "shop,wiki"), apply_with(pyplay, "shop,mail")
     assert undo(pyplay, first) == 0

@@ -46,6 +46,7 @@ def files(pyplay):
     return sorted(path.name for path in (pyplay.root / "t").glob("[!.]*"))
 
 
+@pytest.mark.full
 def test_a_forgotten_option_is_followed_wherever_its_value_goes(pyplay):
     pyplay.write({
         "group_vars/all.yml": "wanted: false",
@@ -97,6 +98,7 @@ def test_only_the_sources_that_are_still_asked_for_keep_anything(pyplay):
     check(judged(pyplay, "-ia,", "-e@edited.yml", "-eblank="), expected)
 
 
+@pytest.mark.full
 def test_each_apply_refreshes_the_record(pyplay):
     write(pyplay, {"tasks": [copy("file", when="wanted")]})
     apply(pyplay, "-ia,", "-e{wanted: true}")
@@ -106,6 +108,7 @@ def test_each_apply_refreshes_the_record(pyplay):
     check(judged(pyplay, "-ia,"), {"file": Reason.NOT_DECLARED})
 
 
+@pytest.mark.full
 def test_a_missing_file_counts_only_once_git_shows_it_deleted(pyplay):
     sources = {
         "of_group": "group_vars/all.yml", "of_host": "host_vars/a.yml", "of_role": "roles/r/defaults/main.yml",
@@ -196,6 +199,7 @@ def test_a_file_that_a_task_writes_is_state_whatever_its_name(pyplay, flag):
     check(judged(pyplay, "-ia,"), {"once": "a task writes"})
 
 
+@pytest.mark.full
 def test_a_plugin_that_names_the_resources_does_not_keep_a_dropped_item(pyplay):
     pyplay.write({"filter_plugins/own.py": PLUGIN})
     pyplay.environ["ENDING"] = ""
@@ -209,6 +213,7 @@ def test_a_plugin_that_names_the_resources_does_not_keep_a_dropped_item(pyplay):
     check(judged(pyplay, "-ia,", "-e{sites: [a, b]}"), expected)
 
 
+@pytest.mark.full
 def test_neither_a_dormant_task_nor_one_that_tidies_up_stops_a_prune(pyplay):
     tasks = [
         copy("{{ item }}", loop="{{ sites }}"),
@@ -223,6 +228,7 @@ def test_neither_a_dormant_task_nor_one_that_tidies_up_stops_a_prune(pyplay):
     assert files(pyplay) == ["kept"]
 
 
+@pytest.mark.full
 def test_a_saved_plan_is_stale_once_a_newer_run_has_wanted_its_orphan(pyplay):
     guarded = [{"stat": {"path": "t/file"}, "register": "found"}, copy("file", when="not found.stat.exists")]
 
@@ -244,6 +250,7 @@ def test_a_saved_plan_is_stale_once_a_newer_run_has_wanted_its_orphan(pyplay):
     assert (pyplay("apply", "new.plan").code, files(pyplay)) == (0, [])
 
 
+@pytest.mark.full
 def test_a_checkout_removes_nothing_that_a_later_commit_has_wanted(pyplay):
     write(pyplay, {"tasks": [copy("old")]})
     commit(pyplay)
@@ -271,6 +278,7 @@ def test_a_shallow_clone_goes_by_the_dates(pyplay):
         check(judged(pyplay, "-ia,"), {"file": expected})
 
 
+@pytest.mark.full
 def test_without_a_record_only_a_deleted_task_prunes_and_the_user_decides_the_rest(pyplay):
     write(pyplay, {"tasks": [copy("{{ item }}", loop=["a *", "a b", "c"]), copy("deleted")]})
     apply(pyplay, "-ia,")
@@ -285,6 +293,7 @@ def test_without_a_record_only_a_deleted_task_prunes_and_the_user_decides_the_re
     assert (again.code, "has no resource" in again.err) == (1, True)
 
 
+@pytest.mark.gate_cases("--squash")
 @pytest.mark.parametrize("merge", ["--squash", "--ff-only"])
 def test_a_plan_from_a_temporary_merge_commit_does_not_stop_later_prunes(pyplay, merge):
     commit_in(pyplay, 2001)
@@ -331,6 +340,7 @@ def test_a_vars_file_with_a_mistyped_new_name_is_not_deleted(pyplay):
     check(judged(pyplay, "-ia,"), {"b": Reason.NOT_DECLARED})
 
 
+@pytest.mark.full
 def test_what_an_inventory_script_leaves_out_counts_as_missing(pyplay):
     def script(web, **variables):
         groups = {"base": ["a", "b"], "never": [], "parent": {"children": ["web", "never"]}}
@@ -376,6 +386,7 @@ def test_an_item_that_a_script_drops_from_a_group_variable_is_pruned(pyplay):
     check(judged(pyplay, "-ifallback.ini", "-iinv.sh"), dict.fromkeys(["shop", "blog"], "the inventory script"))
 
 
+@pytest.mark.full
 def test_the_printed_commands_work_in_their_order_and_fail_if_the_resource_stays(pyplay):
     directory = {"file": {"path": "{{ playbook_dir }}/t/d", "state": "directory"}}
     write(pyplay, {"hosts": "a", "tasks": [{"block": [directory, copy("d/file")], "when": "wanted is defined"}]})
@@ -402,6 +413,7 @@ def test_a_printed_command_is_not_stopped_by_a_resource_that_is_not_listed(pypla
     assert (words.count("--only"), pyplay(*words, "--auto-approve").code, files(pyplay)) == (2, 0, [])
 
 
+@pytest.mark.full
 def test_a_mistyped_variable_keeps_what_a_deleted_one_prunes(pyplay):
     def project(*, sites, users, mounts, ports, queues, backup):
         pyplay.write({

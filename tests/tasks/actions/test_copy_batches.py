@@ -48,6 +48,7 @@ def state_of(top):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("--False", "mode: '0644', backup: true-diff: true-False", "--True")
 @pytest.mark.parametrize(
     ("options", "keywords", "blocked"),
     [

@@ -37,6 +37,14 @@ def outcome(top: Path, call: tuple[str, dict[str, Any], Files], options: dict[st
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases(
+    "template: block_start_string",
+    "template: block_end_string",
+    "template: variable_end_string",
+    "template: comment_start_string",
+    "include_vars: ignore_files",
+    "wait_for_connection: delay",
+)
 @pytest.mark.parametrize(
     ("call", "option", "value", "shown"),
     ACTION_ROWS,

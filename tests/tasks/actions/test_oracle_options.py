@@ -93,6 +93,7 @@ def differences(mine: dict[str, Any], theirs: dict[str, Any]) -> list[str]:
 
 
 @pytest.mark.parity
+@pytest.mark.full
 @pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no ansible-core")
 @pytest.mark.parametrize("name", OWN)
 def test_options_are_those_of_ansible_core(name: str, documented: dict[str, dict[str, Any]]) -> None:

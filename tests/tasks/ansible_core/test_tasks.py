@@ -15,7 +15,7 @@ from cores import NEW, OLD, PYTHON_2, both, needs_new, needs_old, needs_python_2
 from starts import PYPLAY
 from waiting import wait_until
 
-pytestmark = pytest.mark.parity
+pytestmark = [pytest.mark.parity, pytest.mark.full]
 ANCESTORS = (
     "p=$$; while [ $p -gt 1 ]; do tr '\\0' ' ' </proc/$p/cmdline; p=$(awk '/^PPid/{print $2}' /proc/$p/status); done"
 )

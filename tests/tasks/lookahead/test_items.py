@@ -124,6 +124,7 @@ def tidy(text: str, host: str) -> str:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_results_equal_those_of_sequential_items(inventory: Path, tmp_path: Path) -> None:
     host = next(line.split()[0] for line in inventory.read_text().splitlines() if "ansible_port" in line)
     (tmp_path / "ssh").mkdir()

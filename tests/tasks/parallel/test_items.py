@@ -107,6 +107,7 @@ def test_modules_and_actions_of_collections_run_at_once_on_delegates(pyplay, run
     assert done.code == 0, done
 
 
+@pytest.mark.full
 def test_an_apply_leaves_what_the_plain_loop_leaves(pyplay, run):
     root, names = pyplay.root, ["c", "a", "d", "b"]
     tasks = [

@@ -251,6 +251,7 @@ SLOWLY, AT_MOST = 24 << 20, 12 << 20
 
 
 @pytest.mark.long
+@pytest.mark.full_cases("local-2", "docker-2", "chroot-1")
 @pytest.mark.parametrize("stream", [1, 2])
 @pytest.mark.parametrize("over", NOT_EMBEDDED, indirect=True)
 def test_a_program_writes_no_faster_than_it_is_read(over: Any, tmp_path: Path, stream: int) -> None:

@@ -46,6 +46,7 @@ def test_ordinary_aliases_are_taken(text: str) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_long_text_may_hold_many_members() -> None:
     text = f"[&a 1, *a, {'1, ' * (MAX_MEMBERS + 10)}]"
     check_aliases([1] * (MAX_MEMBERS + 12), text)

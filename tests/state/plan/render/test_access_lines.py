@@ -130,6 +130,7 @@ def task_for(module, path, line):
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("module", ["copy", "lineinfile", "blockinfile"])
 @pytest.mark.parametrize("file", LINES)
 def test_a_plan_drift_and_removals_show_them(pyplay, module, file):
@@ -169,6 +170,7 @@ def test_they_are_shown_for_undecided_tasks_and_are_never_folded(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.gate_cases("canary-keywords2")
 @pytest.mark.parametrize(
     ("job", "keywords"),
     [("{{ 'canary' | register_secret }}", {}), ("canary", {"no_log": True}), ("canary", {"diff": False})],
@@ -200,6 +202,7 @@ def test_an_old_job_is_shown_although_its_file_gets_a_secret(pyplay):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_drift_and_an_undo_show_an_edited_job_although_its_file_has_a_secret(pyplay):
     path = pyplay.root / CRON[1:]
     path.parent.mkdir(parents=True)

@@ -63,6 +63,7 @@ def site(pyplay):
     return Site(pyplay)
 
 
+@pytest.mark.full
 def test_every_format_has_the_batches_and_their_change(site):
     site.write(CONFIGURE, serial=1)
     site.apply()
@@ -97,6 +98,7 @@ def test_a_limit_does_not_change_a_percentage_and_a_throttle_counts(site):
     assert site.changes("--limit", "a,b") == []
 
 
+@pytest.mark.full
 def test_an_action_that_no_longer_runs_is_named(site):
     site.write(DRAIN, CONFIGURE, {"command": "echo first"}, {"command": "echo second"}, JOIN)
     site.apply()
@@ -116,6 +118,7 @@ def test_an_action_that_no_longer_runs_is_named(site):
     assert site.changes() == []
 
 
+@pytest.mark.full
 def test_tags_limits_and_finished_work_cause_no_noise(site):
     site.pyplay.write({"setup.yml": json.dumps([{"name": "Included", "command": "echo included"}])})
     site.write(
@@ -144,6 +147,7 @@ def test_tags_limits_and_finished_work_cause_no_noise(site):
     assert site.changes() == []
 
 
+@pytest.mark.full
 def test_an_action_that_moves_is_named_even_after_a_converged_apply(site):
     create = {
         "name": "Create",
@@ -160,6 +164,7 @@ def test_an_action_that_moves_is_named_even_after_a_converged_apply(site):
     assert site.changes() == ["'Bootstrap' now runs on new. It last ran on a."]
 
 
+@pytest.mark.full
 def test_only_an_action_that_runs_on_a_converged_host_is_collapsed(site):
     site.pyplay.write({"restart.yml": json.dumps([{"name": "Included", "command": "echo included"}])})
     site.hosts("a")

@@ -58,6 +58,7 @@ TASKS = {
 }
 
 
+@pytest.mark.gate_cases("copy")
 @pytest.mark.parametrize("name", TASKS)
 def test_the_text_is_shown_if_the_file_is_world_readable_or_with_diff(pyplay, name):
     write(pyplay, *TASKS[name])
@@ -67,6 +68,7 @@ def test_the_text_is_shown_if_the_file_is_world_readable_or_with_diff(pyplay, na
     assert "canary-new" in output(pyplay, "plan", "site.yml", "--diff")
 
 
+@pytest.mark.gate_cases("private before", "private after", "made by a task")
 @pytest.mark.parametrize(
     ("tasks", "modes"),
     [
@@ -138,6 +140,7 @@ def test_an_apply_that_stops_shows_the_edit_of_a_public_file_only(pyplay, option
     assert ("canary-edit" in output(pyplay, "apply", "saved", *options, code=6)) == is_shown
 
 
+@pytest.mark.gate_cases("384-384")
 @pytest.mark.parametrize(("applied", "found"), [(0o600, 0o600), (0o600, 0o644), (0o644, 0o600)])
 def test_drift_counts_the_lines_of_a_private_file(pyplay, applied, found):
     write(pyplay, COPY, mode=applied)
@@ -149,6 +152,7 @@ def test_drift_counts_the_lines_of_a_private_file(pyplay, applied, found):
     assert "+canary-edit" in output(pyplay, "drift", "--diff", code=2)
 
 
+@pytest.mark.gate_cases("command1")
 @pytest.mark.parametrize("command", [("plan", "site.yml", "--prune"), ("plan", "site.yml", "--destroy")])
 def test_the_preview_of_a_removal_counts_the_lines_of_a_private_file(pyplay, command):
     write(pyplay, EDIT)
@@ -167,6 +171,7 @@ def private_key():
     return key.private_bytes(*form).decode()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("wrap", [str, lambda key: json.dumps({"private_key": key})], ids=["pem", "in json"])
 def test_a_private_key_is_never_shown(pyplay, wrap):
     old, new, edited = private_key(), private_key(), private_key()

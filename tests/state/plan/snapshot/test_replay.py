@@ -123,6 +123,7 @@ def empty(project: Path) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 @pytest.mark.parametrize("disturb", [edit, empty])
 def test_what_happens_to_the_project_after_the_plan_makes_no_difference(pyplay: CommandLine, disturb) -> None:
     root = pyplay.root

@@ -298,6 +298,7 @@ LAB_CASES = [
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.skipif(not LAB, reason="no lab")
 @pytest.mark.parametrize(("login", "options", "expected"), LAB_CASES)
 def test_on_real_hosts(tmp_path: Path, login: str, options: BecomeOptions, expected: object) -> None:

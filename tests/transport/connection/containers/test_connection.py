@@ -285,6 +285,7 @@ def test_a_missing_root_is_unreachable(kind: str) -> None:
 
 
 @pytest.mark.lab
+@pytest.mark.full
 @pytest.mark.skipif(not LAB, reason="no lab")
 def test_a_real_systemd_runs_programs_in_its_machine(programs: Path) -> None:
     """The machine that systemd calls `.host`, as seen from a host of the lab."""
