@@ -172,6 +172,6 @@ def test_a_large_tree_is_destroyed_in_batches_between_which_an_interrupt_can_sto
     python = f"ansible_python_interpreter={project.root}/python"
     assert project("destroy", "site.yml", "--auto-approve", "-e", python).code == 0
     calls = (project.root / "sent").read_bytes().split(CALL_START)
-    counts = [count for call in calls if (count := call.count(b'"former"'))]
+    counts = [count for call in calls if (count := call.count(b'"former": null'))]
     assert counts == [251, 100, 100, 100, 100, 51, 51]  # the probe is first, and each batch is saved before it goes
     assert not (project.root / "copied").exists()
