@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import random
 import shutil
 import stat
 import subprocess
@@ -72,7 +73,8 @@ def outcome(
             owner, _, attribute = name.rpartition(".")
             # Patched: system paths and clocks. A module takes only its task's options, and must not change this
             # machine.
-            changes.setattr(getattr(loaded, owner) if owner else loaded, attribute, placed(value, top))
+            target = random if owner == "random" else getattr(loaded, owner) if owner else loaded
+            changes.setattr(target, attribute, placed(value, top))
         mask = os.umask(0o022)
         try:
             given = {key: spoken(placed(value, top), words) for key, value in {**base.args, **options}.items()}

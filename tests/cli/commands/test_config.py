@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
 def test_only_changed_settings_are_shown_with_their_source(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[defaults]\nforks = 7\n"})
+    del pyplay.environ["ANSIBLE_PYTHON_INTERPRETER"]
     done = pyplay("config", "dump", "--only-changed", ANSIBLE_TIMEOUT="5", ANSIBLE_NOCOWS="1")
     path = pyplay.root / "ansible.cfg"
     lines = done.out.splitlines()
