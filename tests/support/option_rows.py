@@ -160,7 +160,7 @@ def short_nap(seconds: float, sleep: Any = time.sleep) -> None:
 
 APT_FAILS = replace(
     APT.but(update_cache=True),
-    programs={**APT.programs, "apt-get": LOG + "exit 100"},
+    programs={**APT.programs, "apt-get": LOG + "echo 'E: Failed to fetch http://mirror.test/InRelease' >&2; exit 100"},
     constants={**APT.constants, "time.sleep": nap, "random.random": int},
 )
 PPA = Base(
