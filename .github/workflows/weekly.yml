@@ -15,7 +15,7 @@ jobs:
   debian-13:
     uses: ./.github/workflows/debian.yml
     with:
-      parts: '["hosts", "full hosts-1", "full hosts-2"]'
+      parts: '["hosts", "full hosts-1", "full hosts-2", "full hosts-3", "full hosts-4"]'
       suite: trixie
 
   debian-13-modules:

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from ledger_rows import ledger_at
 
+from pyplay.base.source.git import Repositories
 from pyplay.base.source.read_log import ReadLog
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.language.variables.store import Store
@@ -135,7 +136,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
     hosts = SimpleNamespace(covers=bool, is_limited=False)
     remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, hosts=hosts))
     view = ScopeClaims(
-        PlanCoverage(remover, plan, "s", Trace(remover.project), Git(Path("/"), Path("/"))),
+        PlanCoverage(remover, plan, "s", Trace(remover.project), Git(Repositories("/"), Path("/"), Path("/"))),
         "h",
         ["h"],
         entries.values(),

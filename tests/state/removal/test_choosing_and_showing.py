@@ -111,6 +111,7 @@ def test_an_unreadable_ledger_fails_only_removals(pyplay: Any) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_a_ledger_that_does_not_answer_fails_the_removal(pyplay: Any) -> None:
     pyplay.write({".pyplay/.keep": "", "data": ""})
     write(pyplay, "site.yml", absent("data"))

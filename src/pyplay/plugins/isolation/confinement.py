@@ -24,7 +24,8 @@ _HARMLESS = (
     "time.sleep",
 )  # fmt: skip
 _WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT
-_refused: ContextVar[list[str] | None] = ContextVar("refused", default=None)
+_refused: ContextVar[list[str] | None] = ContextVar("refused")
+_this_thread = threading.local()
 
 
 class Stopped(BaseException):
@@ -45,13 +46,13 @@ def confined(refused: list[str] | None) -> Generator[None]:
 
 def confine_new_threads() -> None:
     """Confine each thread that this process starts from now on."""
-
-    def begin(*_: object) -> None:
-        sys.setprofile(None)
-        _refused.set([])
-
     _install_hook()
-    threading.setprofile(begin)
+    threading.setprofile(_confine_this_thread)
+
+
+def _confine_this_thread(*_: object) -> None:
+    sys.setprofile(None)
+    _this_thread.refused = []  # not in `_refused`, because the thread is yet to enter its own context
 
 
 @cache
@@ -60,8 +61,10 @@ def _install_hook() -> None:
 
 
 def _audit(event: str, args: tuple[Any, ...]) -> None:
-    refused = _refused.get()
+    refused = _refused.get(getattr(_this_thread, "refused", None))
     if refused is None or event.startswith(_HARMLESS) or (event == "open" and not args[2] & _WRITING):
+        return
+    if event == "_thread.start_joinable_thread" and threading.getprofile() is _confine_this_thread:
         return
     refused.append(event)
     raise Stopped
