@@ -77,8 +77,8 @@ def _rank_of(secret: str) -> int:
 class NameRule(Protocol):
     """Finds secrets by their names. See `secrecy.named.NamedSecrets`."""
 
-    def add(self, name: str, value: object, raw: object = None, *, is_supplied: bool = False) -> None:
-        """Add the secrets in the `value` of `name`, which was rendered from `raw`."""
+    def add(self, name: str, value: object, *, is_supplied: bool = False) -> None:
+        """Add the secrets in the `value` of `name`."""
 
     def add_result(self, template: str, value: object) -> None:
         """Add the secrets in `value`, the result of `template`."""

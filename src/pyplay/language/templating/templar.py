@@ -344,7 +344,7 @@ class Templar:
         kind = raw.__class__
         value = raw if kind in ATOMS else self._render_variable(name, raw)
         if (named := self.environment.secrets.named) is not None:
-            named.add(name, raw if kind in _MAPS or kind in _LISTS else value, raw)
+            named.add(name, raw if kind in _MAPS or kind in _LISTS else value)
         if name in _LOGIN_PASSWORDS and isinstance(value, str):
             self.environment.secrets.add(value)
         if name in self.environment.secrets.hidden_names:

@@ -70,18 +70,8 @@ def test_a_supplied_password_is_one_although_the_project_has_the_word():
     assert list(secrets) == ["postgres"]
 
 
-@pytest.mark.parametrize(
-    ("template", "value", "is_secret"),
-    [
-        ("{{ app }}-tls", "billing-tls", False),
-        ("{{ app }}-{{ salt }}", f"billing-{CANARY}", True),
-        ("{{ lookup('pipe', 'pass show db') }}", "billing-tls", True),
-    ],
-)
-def test_a_value_that_is_joined_from_clear_text_is_none(template, value, is_secret):
-    secrets = SecretTexts()
-    NamedSecrets(secrets, {"billing", "tls"}).add("tls_secret", value, template)
-    assert bool(secrets) == is_secret
+def test_a_value_is_one_although_the_project_has_each_of_its_words():
+    assert list(secrets_of("db_password", "postgres-changeme")) == ["postgres-changeme"]
 
 
 def test_a_short_word_is_masked_only_as_a_word():

@@ -31,8 +31,6 @@ _MAX_DEPTH = 20
 _MAX_REMEMBERED = 20_000
 _MAX_NUMBER = 1 << 128
 _MAX_SHORT_WORD = 5  # characters; such a secret is masked only as a whole word
-_TAG = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
-_WORD = re.compile(r"[^\W_]+")
 _CAMEL_CASE = re.compile(r"(?<=[a-z])(?=[A-Z])")
 _SECRET_NAME = re.compile(
     rf"(?:{SECRET_WORD}|(?:db|ssh)pass|_pwd?|credential|(?:encryption|signing|licen[cs]e|master|auth)[-_]?key)"
@@ -105,26 +103,14 @@ class NamedSecrets:
         self._searched: dict[tuple[int, Hint], object] = {}  # containers
         self._templates: dict[int, tuple[str, Hint]] = {}  # those in containers, which are rendered later
 
-    def add(self, name: str, value: object, raw: object = None, *, is_supplied: bool = False) -> None:
-        """Add the secrets in the `value` of `name`, at any depth. `raw` is the value before it was rendered.
-
-        `is_supplied` says that the value is from the environment or `-e`.
-        """
-        hint = hint_of(name)
-        if not (hint and self._is_joined_from_clear_text(raw, value)):
-            self._add(value, hint, _MAX_DEPTH, is_supplied=is_supplied)
+    def add(self, name: str, value: object, *, is_supplied: bool = False) -> None:
+        """Add the secrets in the `value` of `name`, at any depth. `is_supplied`: it is from the environment or `-e`."""
+        self._add(value, hint_of(name), _MAX_DEPTH, is_supplied=is_supplied)
 
     def add_result(self, template: str, value: object) -> None:
         """Add the secrets in `value`, the result of `template`, if `add` has found that template in a container."""
-        known = self._templates.get(id(template))
-        if known and not (known[1] and self._is_joined_from_clear_text(template, value)):
+        if known := self._templates.get(id(template)):
             self._add(value, known[1], _MAX_DEPTH, is_supplied=False)
-
-    def _is_joined_from_clear_text(self, raw: object, value: object) -> bool:
-        """Whether a template such as `{{ app }}-tls` has made `value` from words that the project has."""
-        if not (isinstance(raw, str) and isinstance(value, str) and has_template(raw) and _TAG.sub("", raw).strip()):
-            return False
-        return all(word in self._clear_text for word in _WORD.findall(value))
 
     def _add(self, value: Any, hint: Hint, depth: int, *, is_supplied: bool) -> None:
         if type(value) is Trusted and has_template(value):
