@@ -26,7 +26,7 @@ def forty_hosts(lab):
         config.write_text(
             f"Host bastion\nHostName {lab.address(BASTION)}\n{bastion}\nHost n*\nHostName {address}\n{own}\nHost *\n{common}\n"
         )
-        inventory = lab.write("hosts", f"n[1:40] ansible_timeout=40 ansible_ssh_common_args='-F {config}'\n")
+        inventory = lab.write("hosts", f"n[1:40] ansible_timeout=120 ansible_ssh_common_args='-F {config}'\n")
         done = lab.play(PLAY, "-c", client, inventory=str(inventory))
         assert (done.code, len(done.recap)) == (0, 40), done.out + done.err
         return lab.sshd_log(BASTION)

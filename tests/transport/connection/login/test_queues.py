@@ -24,15 +24,15 @@ from pyplay.transport.connection.login.table import NeedsSsh
 class Server:
     """Accepts a limited number of concurrent logins, rejects the others, and counts attempts."""
 
-    def __init__(self, room: int) -> None:
-        self.room, self.inside, self.turned = room, 0, 0
+    def __init__(self, room: int, seconds: float = RETRY_DELAYS[0]) -> None:
+        self.room, self.seconds, self.inside, self.turned = room, seconds, 0, 0
 
     async def login(self) -> str:
         if self.inside == self.room:
             self.turned += 1
             raise HostUnreachable("h", "h", "full") from DroppedBeforeBanner()
         self.inside += 1
-        await asyncio.sleep(RETRY_DELAYS[0])
+        await asyncio.sleep(self.seconds)
         self.inside -= 1
         return "in"
 
@@ -74,10 +74,11 @@ def test_logins_do_not_time_out_one_after_another_at_a_server_that_fell_silent()
     simulate(go())
 
 
-def test_a_default_server_never_gets_too_many_logins_at_once() -> None:
+@pytest.mark.parametrize(("seconds", "timeout"), [(0.25, 10), (2.5, 1), (15, 60)])
+def test_a_default_server_never_gets_too_many_logins_at_once(seconds, timeout) -> None:
     async def go() -> None:
-        queues, server = LoginQueues(), Server(room=MAX_STARTUPS)
-        await asyncio.gather(*(queues.enter("door", server.login, 60) for _ in range(40)))
+        queues, server = LoginQueues(), Server(room=MAX_STARTUPS, seconds=seconds)
+        await asyncio.gather(*(queues.enter("door", server.login, timeout) for _ in range(40)))
         assert server.turned == 0
 
     simulate(go())

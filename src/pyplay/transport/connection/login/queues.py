@@ -36,7 +36,11 @@ RETRY_DELAYS = (0.25, 0.5, 1.0, 2.0, 2.0, 2.0)
 
 MAX_STARTUPS = 8
 STARTUP_SECONDS = 3.0
-"""How long a login counts against `MAX_STARTUPS`. By then, it is waiting for a dead host behind the first hop."""
+STARTUP_SHARE = 0.3
+"""A login counts against `MAX_STARTUPS` for this share of its timeout, and for at least `STARTUP_SECONDS`.
+
+By then, it is probably waiting for a dead host behind the first hop.
+"""
 
 # The ssh that connects through a jump host has no socket, and names its peer as UNKNOWN.
 _CLOSED_BY_JUMP_HOST = re.compile(
@@ -82,8 +86,8 @@ class LoginQueues:
     async def enter[T](self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         """Call `login` and return its result. If the server drops the connection, retry a few times before giving up.
 
-        `server` is a key from `first_hop`. If logins to that server are queued, this login holds up the others for at
-        most `seconds`.
+        `server` is a key from `first_hop`. `seconds` is the login's timeout. If logins to that server are queued, this
+        login holds up the others for no longer than that.
         """
         may_be_refused = False
         for pause in self._pauses:
@@ -104,7 +108,7 @@ class LoginQueues:
 
     async def _login_once[T](self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
         async def counted_login() -> T:
-            async with self._shared.slot(server, MAX_STARTUPS, STARTUP_SECONDS):
+            async with self._shared.slot(server, MAX_STARTUPS, max(STARTUP_SECONDS, STARTUP_SHARE * seconds)):
                 result = await login()
             self._passed.add(server)
             return result
