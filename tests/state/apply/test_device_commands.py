@@ -4,10 +4,13 @@ from types import SimpleNamespace
 
 import pytest
 from bench import make_task
+from hosts import drive
 
-from pyplay.state.apply.worker.device_commands import _differences, configures_device
+from pyplay.state.apply.worker.device_commands import DeviceCheck, _differences, configures_device
 from pyplay.state.plan.model.steps import Call, Step
+from pyplay.state.plan.render.contradictions import CONTRADICTION
 from pyplay.tasks.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, REPLACED, REQUESTS
+from pyplay.tasks.item_outcome import HaltError
 
 OTHER, EFFECT, DOUBTED = (
     "would send commands that differ",
@@ -103,3 +106,22 @@ def test_both_sides_are_shown_from_the_command_before_the_difference(planned, no
 )
 def test_which_steps_configure_a_device(diffs, calls, expected):
     assert configures_device(Step(address="a", diffs=diffs, calls=(Call(module="m", args={}),) * calls)) is expected
+
+
+@pytest.mark.parametrize(("steps", "name"), [([Step(address="a", name="Planned name")], "Planned name"), ([], "Written")])  # fmt: skip
+def test_a_task_that_tries_unplanned_commands_is_stopped_by_its_planned_name(steps, name):
+    async def open_device():
+        return SimpleNamespace(allow_only=lambda *_, **__: None, review=SimpleNamespace(unplanned=["reload"]))
+
+    async def proceed(_):
+        return {}
+
+    task = make_task("{name: Written, a.b.c: }")
+    secrets = SimpleNamespace(mask=str)
+    request = SimpleNamespace(task=task, templar=SimpleNamespace(environment=SimpleNamespace(secrets=secrets)))
+    recorder = SimpleNamespace(probe_request=lambda: request, item=SimpleNamespace(outcome=SimpleNamespace(private=False)))  # fmt: skip
+    check = DeviceCheck(recorder, None, strict=False, allows_more=False)
+    check.steps = steps
+    with pytest.raises(HaltError) as caught:
+        drive(check.act(proceed, SimpleNamespace(task=task, remote=SimpleNamespace(device=open_device))))
+    assert caught.value.result[CONTRADICTION][0].startswith(f"'{name}' was stopped before sending commands")
