@@ -34,6 +34,7 @@ from pyplay.state.plan.snapshot.replay_keys import key_of
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator, Sequence
 
+    from pyplay.base.diagnostics.errors import AuthorError
     from pyplay.state.plan.model.snapshot import Snapshot
 
 _TICK_NS = 20_000_000  # the clock of file times lags by up to one tick of the kernel
@@ -124,8 +125,12 @@ def _with_parents(path: str) -> list[str]:
     return [path, *map(str, Path(path).parents)]
 
 
+def _ignore_git_failure(_error: AuthorError) -> None:
+    """Continue, since the plan has warned. Sources are then known only by their use, and none counts as ignored."""
+
+
 class OwnWrites:
-    """Reads the `log` of the apply of `snapshot`."""
+    """Reads the `log` of the apply of `snapshot`. For a cluster, it is pickled."""
 
     def __init__(self, log: str, snapshot: Snapshot) -> None:
         self.log = log
@@ -135,8 +140,7 @@ class OwnWrites:
         directories = [os.path.realpath(each) for each in (*snapshot.projects, snapshot.directory)]
         # The project's directories themselves, and all their parents.
         self._above_project = {parent for each in directories for parent in _with_parents(each)}
-        # The plan has warned if git fails. Sources are then known only by their use, and none counts as ignored.
-        self._git = Repositories(directories[0], on_failure=lambda _: None)
+        self._git = Repositories(directories[0], on_failure=_ignore_git_failure)
         roots = [str(project_root(Path(each))) for each in directories]
         locations = (*roots, *filter(None, map(top_of, directories)), *map(os.path.realpath, snapshot.roles))
         self._project_prefixes = tuple(os.path.join(location, "") for location in locations)
