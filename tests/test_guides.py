@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from guides import BLOCK, run_examples
+from guides import BLOCK, check_blocks, run_examples
 from starts import path_with_pyplay
 
 TOP = Path(__file__).parents[1]
@@ -21,6 +21,11 @@ START = """
 pyplay init .
 git init -q -b main && git add . && git -c user.name=A -c user.email=a@example.com commit -qm Start
 """
+
+
+@pytest.mark.parametrize("guide", GUIDES, ids=lambda path: path.stem)
+def test_every_block_is_a_file_a_command_or_output(guide):
+    check_blocks(guide.read_text())
 
 
 @pytest.mark.long

@@ -23,7 +23,15 @@ def differences():
     return "".join((docs / page).read_text("utf-8") for page in pages)
 
 
+def check_blocks(page):
+    for language, text in BLOCK.findall(page):
+        if language not in ("sh", "console") and not re.match(r"# needs: |# file: \S+\n", text):
+            assert language == "text", f"neither a file, a command nor output:\n{text}"
+            assert not re.search(r"^(\$|pyplay) ", text, re.MULTILINE), f"a command that is not run:\n{text}"
+
+
 def run_examples(page, directory, environ):
+    check_blocks(page)
     for language, text in BLOCK.findall(page):
         if text.startswith("# needs: "):
             continue
@@ -35,9 +43,6 @@ def run_examples(page, directory, environ):
         elif language == "console":
             for transcript in re.split(r"^\$ ", text, flags=re.MULTILINE)[1:]:
                 _run(*transcript.split("\n", 1), directory, environ)
-        else:
-            assert language == "text", f"neither a file, a command nor output:\n{text}"
-            assert not re.search(r"^(\$|pyplay) ", text, re.MULTILINE), f"a command that is not run:\n{text}"
 
 
 def _run(script, shown, directory, environ):
